@@ -176,7 +176,8 @@ static const char *say_unweighable(const struct scene *scene)
 {
 	return shk_arena_printf(
 	    scene->arena,
-	    "the geometry table, node labels and NodeFacts for %s do not give the size of %s",
+	    "the geometry table, node labels and NodeFacts for %s do not give the size of %s; "
+	    "a new model needs memoryGiB, computeSlices and memorySlices in NodeFacts",
 	    scene->candidate->node->base->product, subject_of(scene));
 }
 

@@ -21,6 +21,7 @@ struct shk_gpu_labels {
 	int64_t replicas;
 	enum shk_sharing sharing;       /* UNKNOWN when not stated */
 	const char *strategy;           /* "none", "single" or "mixed" */
+	bool offers_named_slices;       /* This shows the strategy mixed even without its label. */
 	int64_t memory_mib;             /* of the card, or of the slice under single; 0 unknown */
 	int64_t slices_gi;              /* of the slice under single; 0 unknown */
 	struct shk_node_facts_doc told; /* by all documents about the node; no name without any */

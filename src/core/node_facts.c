@@ -152,6 +152,9 @@ static const char *disputed(const struct shk_gpu_labels *gpu, const struct shk_n
 	struct shk_gpu_labels said = *gpu;
 	bool has_strategy = shk_label_text(gpu->labels, "nvidia.com/mig.strategy");
 	bool has_profile = gpu->has_product && !shk_gpu_labels_lack_profile(gpu);
+	/* Without whole GPUs the label says none, even if the slices are shared. */
+	bool has_sharing = gpu->sharing > SHK_SHARING_NONE ||
+			   (gpu->sharing && (gpu->replicas > 0 || doc->mig_profiles.n == 0));
 
 	stand_in(doc, &said);
 	const struct {
@@ -165,7 +168,7 @@ static const char *disputed(const struct shk_gpu_labels *gpu, const struct shk_n
 	    {has_strategy && strcmp(gpu->strategy, said.strategy) != 0, "the MIG strategy"},
 	    {gpu->has_count && gpu->count != said.count, "cards"},
 	    {gpu->has_replicas && gpu->replicas != said.replicas, "replicas"},
-	    {(gpu->sharing && gpu->sharing != said.sharing) ||
+	    {(has_sharing && gpu->sharing != said.sharing) ||
 		 gpu->product_shared != said.product_shared,
 	     "sharing"},
 	    {is_other_memory(gpu, doc->memory_gib), "memoryGiB"},
@@ -220,9 +223,10 @@ void shk_node_facts_apply(struct shk_arena *arena, const struct shk_documents *d
 
 		if (field)
 			gpu->disagreement = shk_arena_printf(
-			    arena,
-			    SHK_FACTS_DISPUTE " about %s; with override: true the document wins",
-			    doc->name, field);
+			    arena, SHK_FACTS_DISPUTE " about %s%s", doc->name, field,
+			    shk_gpu_labels_lack_profile(gpu) && !doc->mig_profile
+				? "; the labels show MIG slices, so set migProfile"
+				: "");
 	}
 	if (gpu->told.name && !gpu->disagreement)
 		stand_in(&gpu->told, gpu);

@@ -42,4 +42,4 @@ def test_several_models_are_not_called_shared(make_daemon, tmp_path):
     assert "several GPU models" in dict(findings)["NodeInconsistent"] and "SharedDisguised" not in dict(findings)
     (tmp_path / "node.json").write_text(json.dumps(node))
     report = ctl("assess", "-f", str(tmp_path / "node.json"))
-    assert "several GPU models" in report.out and "NodeFacts" in report.out and "time-slicing" not in report.out
+    assert "several GPU models" in report.out and "#nodeinconsistent" in report.out and "time-slicing" not in report.out

@@ -352,6 +352,14 @@ static void put_mig_config(struct shk_buf *out, int node)
 		put(out, "'nvidia.com/gpu.deploy.nvsm':'paused-for-mig-change',");
 }
 
+/* A product that was set by hand hides the profile, so the node must close as without labels. */
+static void put_labels_without_profile(struct shk_buf *out, int node)
+{
+	put(out, "'nvidia.com/gpu.product':'%s','nvidia.com/gpu.count':'%d',",
+	    products[node_model(node)], node_capacity(node, MIG_1G));
+	put(out, "'nvidia.com/gpu.replicas':'1','nvidia.com/gpu.slices.gi':'1'");
+}
+
 /* Those of GPU Feature Discovery. */
 static void put_gpu_labels(struct shk_buf *out, int node)
 {
@@ -409,6 +417,8 @@ void write_node(struct shk_buf *out, int node)
 	put_mig_config(out, node);
 	if (!state->lacks_labels)
 		put_gpu_labels(out, node);
+	else if (has_kind(MIG_1G) && node_capacity(node, MIG_1G))
+		put_labels_without_profile(out, node);
 	drop_comma(out);
 	put(out, "}},'spec':{%s'taints':[", state->is_cordoned ? "'unschedulable':true," : "");
 	if (state->is_cordoned)

@@ -206,10 +206,23 @@ static void warn_about_grant(struct warnings *warnings, const struct shk_documen
 		warn(warnings, text);
 }
 
+/* Drivers report a little less than the nominal memory, so an eighth either way is the same. */
+static bool differs_from_table(const struct shk_node_facts_doc *facts)
+{
+	const struct shk_product_row *row =
+	    facts->product ? shk_product_find(facts->product) : NULL;
+
+	if (!row)
+		return false;
+	return (facts->memory_gib && (8 * facts->memory_gib < INT64_C(7) * row->gib ||
+				      8 * facts->memory_gib > INT64_C(9) * row->gib)) ||
+	       (facts->compute_slices && facts->compute_slices != row->compute) ||
+	       (facts->memory_slices && facts->memory_slices != row->memory_units);
+}
+
 static void warn_about_facts(struct warnings *warnings, const struct shk_node_facts_doc *facts)
 {
-	if ((facts->memory_gib || facts->compute_slices || facts->memory_slices) &&
-	    facts->product && shk_product_find(facts->product))
+	if (differs_from_table(facts))
 		warn(warnings, shk_arena_printf(warnings->arena,
 						"NodeFacts/%s: the geometry table knows %s, so its "
 						"memory and slices are taken from there",

@@ -11,7 +11,7 @@ nodes:
   - {is: cpu, name: mixed-six-ill, labels: {agentpool: mixed}, offers: {mig-1g.10gb: 7}, allocatable: {mig-1g.10gb: 1}, gives: {mig-1g.10gb: fits}}
   # With the GPU operator installed labels and documents say the same.
   - {is: a100, name: both, labels: {agentpool: nd96, nvidia.com/gpu.count: 8}, offers: {gpu: 8}, gives: {gpu: {isolation: card}}}
-  - {is: a100, name: differ, labels: {agentpool: nd96}, gives: {gpu: {code: NodeInconsistent, says: "NodeFacts nd96 and the node's labels disagree about cards; with override: true the document wins"}}}
+  - {is: a100, name: differ, labels: {agentpool: nd96}, gives: {gpu: {code: NodeInconsistent, says: "NodeFacts nd96 and the node's labels disagree about cards"}}}
   # A sixth of an A10.
   - is: t4
     name: nva10

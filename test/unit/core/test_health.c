@@ -59,9 +59,9 @@ static void a_cordon_comes_first(void **state)
 	town_close(&town);
 }
 
-#define WITHOUT(resource, label)                                                                   \
+#define WITHOUT(resource, label, fields)                                                           \
 	resource " is offered, but the label nvidia.com/" label                                    \
-		 " is missing; a NodeFacts document can supply it"
+		 " is missing; a NodeFacts document can supply it: set " fields
 
 /* Each case changes one thing on a healthy node. */
 static void labels_that_contradict_resources_are_found(void **state)
@@ -78,16 +78,18 @@ static void labels_that_contradict_resources_are_found(void **state)
 	    {"gpu.product", "NVIDIA-H100-80GB-HBM3-MIG-INVALID",
 	     "the label nvidia.com/gpu.product ends in -MIG-INVALID: MIG strategy single requires "
 	     "the same layout on all GPUs"},
-	    {"gpu.product", NULL, WITHOUT(GPU, "gpu.product")},
-	    {"gpu.product", "", WITHOUT(GPU, "gpu.product")},
-	    {"gpu.count", NULL, WITHOUT(GPU, "gpu.count")},
-	    {"gpu.count", "eight", WITHOUT(GPU, "gpu.count")},
-	    {"gpu.replicas", NULL, WITHOUT(GPU, "gpu.replicas")},
+	    {"gpu.product", NULL,
+	     WITHOUT(GPU, "gpu.product", "product, and migProfile if these are MIG slices")},
+	    {"gpu.product", "",
+	     WITHOUT(GPU, "gpu.product", "product, and migProfile if these are MIG slices")},
+	    {"gpu.count", NULL, WITHOUT(GPU, "gpu.count", "cards, sharing and replicas")},
+	    {"gpu.count", "eight", WITHOUT(GPU, "gpu.count", "cards, sharing and replicas")},
+	    {"gpu.replicas", NULL, WITHOUT(GPU, "gpu.replicas", "sharing and replicas")},
 	    {"gpu.count", "0", "the label nvidia.com/gpu.count is 0"},
 	    {"gpu.count", "3",
 	     "the node offers 8 GPUs, but its labels count 3 and no sharing; it may have stale "
-	     "sharing labels, or several GPU models, which a NodeFacts document with override: "
-	     "true and the physical number of cards can describe"},
+	     "sharing labels, or several GPU models: see "
+	     "docs/reference/reasons.md#nodeinconsistent"},
 	    {"gpu.count", "9", ""}, /* a lost card */
 	};
 
@@ -110,9 +112,11 @@ static void slices_are_checked_against_their_own_labels(void **state)
 		const char *value;
 		const char *sentence;
 	} cases[] = {
-	    {"mig-1g.10gb.count", NULL, WITHOUT(MIG1, "mig-1g.10gb.count")},
-	    {"mig-1g.10gb.replicas", NULL, WITHOUT(MIG1, "mig-1g.10gb.replicas")},
-	    {"gpu.product", NULL, WITHOUT(MIG1, "gpu.product")},
+	    {"mig-1g.10gb.count", NULL,
+	     WITHOUT(MIG1, "mig-1g.10gb.count", "migProfiles, sharing and replicas")},
+	    {"mig-1g.10gb.replicas", NULL,
+	     WITHOUT(MIG1, "mig-1g.10gb.replicas", "migProfiles, sharing and replicas")},
+	    {"gpu.product", NULL, WITHOUT(MIG1, "gpu.product", "product")},
 	    {"mig-1g.10gb.count", "6", "the capacity of " MIG1 " is 7, but its labels count 6"},
 	    {"mig-1g.10gb.replicas", "2", "the capacity of " MIG1 " is 7, but its labels count 14"},
 	    {"mig-1g.10gb.replicas", "0", ""},
@@ -145,7 +149,7 @@ static void variants_may_stand_under_the_plain_name(void **state)
 	    {-1, 4, 4, ""},
 	    {3, 1, 5, "the capacity of " MIG1 " is 5, but its labels count 4"},
 	    {3, 1, 1, "the capacity of " MIG1 " is 1, but its labels count 4"},
-	    {-1, -1, 4, WITHOUT(MIG1, "mig-1g.10gb.count")},
+	    {-1, -1, 4, WITHOUT(MIG1, "mig-1g.10gb.count", "migProfiles, sharing and replicas")},
 	};
 
 	(void)state;

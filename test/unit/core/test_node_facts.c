@@ -75,7 +75,8 @@ static void what_nobody_says_is_missing(void **state)
 	about(&town, "memory")->memory_gib = 80;
 	bare(&town, GPU, 8);
 	expect(&town, "nvidia.com/gpu is offered, but the label nvidia.com/gpu.product is missing; "
-		      "a NodeFacts document can supply it");
+		      "a NodeFacts document can supply it: set product, and migProfile if these "
+		      "are MIG slices");
 	town_close(&town);
 }
 
@@ -246,8 +247,7 @@ static void documents_and_labels_must_agree(void **state)
 		town_label(&town, bare(&town, GPU, 8), cases[i].key, cases[i].value);
 		if (cases[i].field)
 			(void)snprintf(sentence, sizeof(sentence),
-				       "NodeFacts whole and the node's labels disagree about %s; "
-				       "with override: true the document wins",
+				       "NodeFacts whole and the node's labels disagree about %s",
 				       cases[i].field);
 		expect(&town, sentence);
 		doc->overrides = true;
@@ -323,8 +323,7 @@ static void slices_must_agree_too(void **state)
 		expect(&town,
 		       cases[i].agrees
 			   ? ""
-			   : "a NodeFacts document and the node's labels disagree about " MIG1
-			     "; with override: true the document wins");
+			   : "a NodeFacts document and the node's labels disagree about " MIG1);
 		town_close(&town);
 	}
 }
@@ -337,8 +336,7 @@ static void a_cut_document_needs_strategy_single(void **state)
 	town_open(&town);
 	cards(&town, "cut", 8)->mig_profile = "1g.10gb";
 	town_label(&town, bare(&town, GPU, 56), "mig.strategy", "mixed");
-	expect(&town, "NodeFacts cut and the node's labels disagree about the MIG strategy; with "
-		      "override: true the document wins");
+	expect(&town, "NodeFacts cut and the node's labels disagree about the MIG strategy");
 	town_close(&town);
 }
 
