@@ -112,6 +112,13 @@ struct group {
 	size_t n;
 };
 
+static void join_group(struct group *group, const char *cause, const char *name)
+{
+	shk_buf_printf(&group->names, "%s%s", group->n > 0 ? ", " : "", name);
+	group->cause = cause;
+	group->n++;
+}
+
 /* Also frees the groups' names. */
 static void report_groups(struct doctor *doctor, struct group *groups, size_t n)
 {
@@ -134,29 +141,24 @@ static void report_groups(struct doctor *doctor, struct group *groups, size_t n)
 static const struct shk_value **find_closed(struct doctor *doctor)
 {
 	const struct shk_value *nodes = shk_value_get(doctor->facts.nodes, "items");
-	struct shk_arena *arena = &doctor->cli->arena;
 	size_t n_nodes = shk_value_size(nodes);
 	const struct shk_value **found =
-	    SHK_NEW_ARRAY(arena, n_nodes + 1, const struct shk_value *);
-	struct group *groups = SHK_NEW_ARRAY(arena, n_nodes, struct group);
+	    SHK_NEW_ARRAY(&doctor->cli->arena, n_nodes + 1, const struct shk_value *);
+	struct group *groups = SHK_NEW_ARRAY(&doctor->cli->arena, n_nodes, struct group);
 	struct shk_map causes;
 	size_t n = 0;
 
 	if (!nodes)
 		doctor_unknown(doctor, "nodes");
-	shk_map_init(&causes, arena, 0);
+	shk_map_init(&causes, &doctor->cli->arena, 0);
 	for (size_t i = 0; i < n_nodes; i++) {
 		const struct shk_value *node = shk_value_at(nodes, i);
 		const struct verdict verdict = judge(doctor, node);
 
 		if (!shk_str_equals(verdict.rule, doctor->rule->id))
 			continue;
-		struct group *group = &groups[shk_map_number(&causes, verdict.cause)];
-
-		shk_buf_printf(&group->names, "%s%s", group->n > 0 ? ", " : "",
-			       cli_scalar_at(doctor->cli, node, "metadata.name"));
-		group->cause = verdict.cause;
-		group->n++;
+		join_group(&groups[shk_map_number(&causes, verdict.cause)], verdict.cause,
+			   cli_scalar_at(doctor->cli, node, "metadata.name"));
 		found[n++] = node;
 	}
 	report_groups(doctor, groups, causes.n);

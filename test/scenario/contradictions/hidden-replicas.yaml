@@ -19,4 +19,4 @@ nodes:
   - {is: cpu, name: compute-instances, labels: {facts: instances}, offers: {gpu: 1, mig-3g.40gb: 6}, gives: {gpu: *whole}}
   # Replicas that the labels state are not hidden.
   - {is: a100-mixed, name: shared-gpus, labels: {nvidia.com/gpu.replicas: 2}, offers: {gpu: 4}, gives: {mig-1g.10gb: {isolation: mig}}}
-  - {is: a100-cards-and-1g-shared, name: shared-slices, labels: {nvidia.com/gpu.count: 5}, offers: {gpu: 3}, gives: {gpu: *whole}}
+  - {is: a100-cards-and-1g-shared, name: shared-slices, labels: {nvidia.com/gpu.count: 5}, offers: {gpu: 3, mig-1g.10gb: 28, mig-1g.10gb.shared: null}, gives: {gpu: *whole}}
