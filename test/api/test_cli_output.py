@@ -14,6 +14,7 @@ import pytest
 import yaml
 
 import harness
+from live import eventually
 from test_cli import CTL, SNAPSHOT, TENANTS, WORKLOADS, ctl
 from test_cli_completion import complete
 
@@ -177,6 +178,7 @@ def test_a_terminal_is_asked_for_its_width(server):
 
 
 def test_usage_names_its_unit_and_an_unknown_tenant(server):
+    eventually(lambda: ctl("usage", "--from", "2020-01-01", server=server).out, "the first second is charged")
     assert ctl("usage", "--from", "2020-01-01", server=server, columns=120).lines()[0].endswith("COST  HOURS PENDING")
     for tenant, is_unknown in (("sly", False), ("nobody", True)):
         result = ctl("usage", "--tenant", tenant, server=server)
