@@ -83,12 +83,12 @@ const useSeries = (period) => (period.step === DAY ? [useUsage(period, "tenant,c
 const pointsOf = (reports) => reports.flatMap(({ from, items }) =>
   items.map((item) => ({ ...item, at: Date.parse(item.day ?? from) })));
 
-// The average number of GPUs in use, over the part of each step that has passed.
-function barsOf(period, points, until) {
+// The average number of GPUs in use, over the part of each step that the ledger has recorded.
+function barsOf(period, points, { began, until }) {
   const byStart = groupBy(points, (point) => point.at);
   return startsOf(period).map((at) => {
     const bar = { label: (period.step === DAY ? dayName : hourName)(at), own: 0, borrowed: 0 };
-    const hours = Math.max(1000, Math.min(period.step, until - at)) / HOUR;
+    const hours = Math.max(1000, Math.min(at + period.step, until) - Math.max(at, began)) / HOUR;
     for (const point of byStart.get(at) ?? [])
       bar[point.class === "borrowed" ? "borrowed" : "own"] += Number(point.gpuEquivalentHours) / hours;
     return bar;
@@ -168,6 +168,7 @@ function show({ by, period, until }, report, points, context) {
   const keys = [["own", "not borrowed"], ["borrowed", "borrowed"],
     ...(capacity > 0 ? [["capacity", `capacity today: ${amount(capacity)} GPU-equivalents`]] : [])];
   const byTenant = groupBy(points, (point) => point.tenant);
+  const recorded = { began: report.ledgerBegan ? Date.parse(report.ledgerBegan) : 0, until };
   return [
     h("div", { class: "figures" },
       figure("GPU hours", amount(total.gpuEquivalentHours), `${amount(borrowed)} of them borrowed`),
@@ -179,8 +180,8 @@ function show({ by, period, until }, report, points, context) {
         h("h2", {}, `GPUs in use, ${period.step === DAY ? "daily" : "hourly"} average (UTC)`),
         h("p", { class: "keys" }, keys.map(
           ([kind, text]) => h("span", {}, h("span", { class: `swatch ${kind}` }), text)))),
-      chart(barsOf(period, points, until), capacity)),
-    bill(by, report, (tenant) => barsOf(period, byTenant.get(tenant) ?? [], until), context),
+      chart(barsOf(period, points, recorded), capacity)),
+    bill(by, report, (tenant) => barsOf(period, byTenant.get(tenant) ?? [], recorded), context),
     notes(report),
   ];
 }

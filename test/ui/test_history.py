@@ -51,16 +51,32 @@ def test_a_month_is_its_bill(window, university, month):
     assert violations(page) == []
 
 
+def recorded_hours(report, day):
+    began = datetime.datetime.fromisoformat(report.get("ledgerBegan", report["from"]))
+    return 24 - max(0, (began - datetime.datetime.fromisoformat(f"{day}T00:00Z")).total_seconds() / 3600)
+
+
 def test_bars_are_as_high_as_the_axis_says(window, university, month):
     name, query, days = month
     page = window(university, f"history?of={name}&tenant=language")
     top = number(page.locator(".ticks span").last.inner_text())
     heights = page.locator(".column").evaluate_all("""all => all.map(one => [...one.querySelectorAll("span")]
         .reduce((sum, part) => sum + part.getBoundingClientRect().height / one.clientHeight, 0))""")
-    used = {int(item["day"][-2:]): float(item["gpuEquivalentHours"]) / 24
-            for item in told(university, f"{query}&by=day&tenant=language")}
+    report = university.admin.get(f"{harness.API}{query}&by=day&tenant=language").json()
+    used = {int(item["day"][-2:]): float(item["gpuEquivalentHours"]) / recorded_hours(report, item["day"]) for item in report["items"]}
     assert [top * height for height in heights] == pytest.approx([used.get(day + 1, 0) for day in range(days)], abs=0.5)
     assert [row[0] for row in sight.table(page, TABLE)] == ["language"]
+
+
+def test_the_first_day_is_averaged_from_when_the_ledger_began(window, university, month):
+    report = university.admin.get(f"{harness.API}{month[1]}&by=tenant,class,day").json()
+    report.update(ledgerBegan=f"{month[0]}-05T22:00:00Z",
+                  items=[{**report["items"][0], "day": f"{month[0]}-05", "gpuEquivalentHours": "20"}])
+    page = window(university, "history")
+    page.route("**/usage?*", lambda route: route.fulfill(json=report))
+    page.get_by_role("combobox", name="of", exact=True).select_option(month[0])
+    expect(page.get_by_role("img", name="up to 10 GPUs in use")).to_be_visible()
+    page.unroute("**/usage?*")
 
 
 @pytest.mark.parametrize("period, bars", [("day", 24), ("week", 7), ("month", 30)])
