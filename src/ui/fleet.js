@@ -74,23 +74,47 @@ function troublesOf(node) {
   ].filter(Boolean);
 }
 
-// Slices fill a GPU by compute or by memory: two of 3g.40gb are a whole one, with 6/7 of its compute.
-const inCards = (pools, what) => Math.max(...["compute", "chargedMemory"].map((side) =>
-  pools.reduce((sum, pool) => sum + Math.max(0, pool[what] - (pool.overlap ?? 0)) * pool.size[side], 0)));
+/**
+ * @typedef {{compute: number, chargedMemory: number}} Size
+ * @typedef {{size: Size, capacity: number, open: number, overlap?: number}} Pool
+ */
+
+/** @param {Pool[]} pools @param {"capacity" | "open"} what @param {(size: Size) => number} weigh */
+const inCards = (pools, what, weigh) =>
+  pools.reduce((sum, pool) => sum + Math.max(0, pool[what] - (pool.overlap ?? 0)) * weigh(pool.size), 0);
+
+const ROUNDING = 0.01; // The API's amounts have few decimals, so their sums are inexact.
+
+/**
+ * A slice fills a GPU by compute or by memory: two of 3g.40gb are a whole one, with 6/7 of its compute.
+ * Different profiles on one GPU can add up to more than one, so they shrink to the GPUs that hold them.
+ * @param {Pool[]} pools those of one node
+ * @returns {(size: Size) => number} the part of a GPU that a device counts as
+ */
+function weigher(pools) {
+  /** @param {Size} size */
+  const larger = (size) => Math.max(size.compute, size.chargedMemory);
+  const parts = pools.filter((pool) => pool.size.compute < 1);
+  const gpus = Math.ceil(Math.max(inCards(parts, "capacity", (size) => size.compute),
+    inCards(parts, "capacity", (size) => size.chargedMemory)) - ROUNDING);
+  const scale = gpus > 0 ? Math.min(1, gpus / inCards(parts, "capacity", larger)) : 1;
+  return (size) => (size.compute < 1 ? larger(size) * scale : 1);
+}
 
 function nodeOf(node, held) {
   const pools = node.status.pools
     .filter((pool) => pool.capacity > 0 || pool.used > 0)
     .map((pool) => poolOf(pool, node, held));
+  const weigh = weigher(pools);
   return {
     name: node.metadata.name,
     product: node.status.product,
     pools,
     troubles: troublesOf(node),
     faults: node.status.gpuFaults,
-    cards: inCards(pools, "capacity"),
-    whole: inCards(pools.filter((pool) => pool.sharing === "none" && pool.size.compute === 1), "open"),
-    open: inCards(pools, "open"),
+    cards: inCards(pools, "capacity", weigh),
+    whole: inCards(pools.filter((pool) => pool.sharing === "none" && pool.size.compute === 1), "open", weigh),
+    open: inCards(pools, "open", weigh),
     held,
     nodePool: node.status.nodePool,
     hasGpus: labelled(node) > 0 || Boolean(node.status.contradiction),

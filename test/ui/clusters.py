@@ -15,6 +15,7 @@ sys.path[:0] = [str(TEST / "api"), str(ROOT / "deploy")]
 
 import demo
 import harness
+import reference_site
 import shapes
 from shapes import N
 
@@ -74,6 +75,13 @@ def example(directory):
     for pod in cluster.pending:
         demo.decide(extender, cluster, pod)
     daemon.waiting = "customer-acme/notebook-sam"
+    return daemon
+
+
+def reference(directory):
+    """The cluster of `demo.sh --site`."""
+    daemon = reference_site.daemon(directory).start()
+    daemon.waiting = "team-a/large"
     return daemon
 
 
@@ -263,7 +271,7 @@ def strained(directory):
 
 
 ALL = {"example": example, "empty": empty, "large": large, "hostile": hostile, "strained": strained,
-       "university": university}
+       "university": university, "reference": reference}
 
 
 def main():

@@ -52,7 +52,7 @@ def shared(name):
 
 
 example, empty, large, hostile, strained = map(shared, ["example", "empty", "large", "hostile", "strained"])
-university = shared("university")
+university, reference = map(shared, ["university", "reference"])
 
 
 @pytest.fixture

@@ -73,3 +73,20 @@ def test_the_overview_and_the_history_have_the_same_capacity(window, site):
     assert sight.figures(window(site))["Free GPUs"][0] == "19.5 of 40"
     eventually(lambda: items(site, "usage"), "there is some history")
     expect(window(site, "history").get_by_text("capacity today")).to_have_text("capacity today: 40 GPU-equivalents")
+
+
+def test_the_reference_site_has_44_gpus(window, reference):
+    assert sight.figures(window(reference))["Free GPUs"][0] == "33.4 of 44"
+    expect(window(reference, "cards").get_by_text("11.9 of 12 GPUs free")).to_be_visible()
+
+
+@pytest.mark.parametrize("gpus, slices, shown", [
+    (8, {"1g.10gb": 28, "3g.40gb": 8}, "7.5 of 8"),  # Each GPU has one profile.
+    (8, {"1g.10gb": 16, "2g.20gb": 8, "3g.40gb": 8}, "7.5 of 8"),  # Each GPU has all three.
+    (4, {"1g.10gb": 11, "2g.20gb": 2, "3g.40gb": 4}, "3.5 of 4")])  # There are GPUs of both kinds.
+def test_slices_add_up_to_their_gpus(window, tmp_path, gpus, slices, shown):
+    items = [shapes.mixed("n", slices, gpus), shapes.pod("half", {shapes.N + "mig-3g.40gb": 1}, nodeName="n")]
+    with harness.Daemon(tmp_path, items, shapes.DOCUMENTS) as daemon:
+        page = window(daemon)
+        assert sight.figures(page)["Free GPUs"][0] == shown
+        page.goto("about:blank")

@@ -152,6 +152,12 @@ def test_silence_is_a_problem_only_if_a_pod_fits(world, window):
     expect(page.get_by_text("no scheduler has called shikirid")).to_be_visible()
 
 
+def test_a_simulation_expects_no_scheduler(window, reference):
+    assert "NotAsked" in {pod["code"] for pod in told(reference, "/waiting")}
+    assert reference.admin.get(harness.API + "/doors").json()["duePods"] == []
+    expect(window(reference).locator(".problems li")).to_have_text([re.compile("^team-a is starved")])
+
+
 def test_a_mixed_shared_pool_is_a_problem_and_not_free(world, window):
     for namespace in ("vision-train", "nobodys"):
         world.running("replica", "soft", {N + "gpu.shared": 1}, namespace)
