@@ -170,6 +170,13 @@ def test_schemas_with_required_fields_are_open(document):
     assert strict and all(one.get("additionalProperties") == {} for one in strict)
 
 
+def test_no_field_is_declared_twice():
+    def check_keys(pairs):
+        assert [key for key, _ in pairs] == list(dict(pairs))
+
+    json.loads((ROOT / "src/http/schemas.json").read_text(), object_pairs_hook=check_keys)
+
+
 def test_every_reference_resolves(document):
     names = re.findall(r'"#/components/schemas/([^"]*)"', json.dumps(document))
     assert set(names) <= set(document["components"]["schemas"])
