@@ -79,6 +79,8 @@ static struct verdict judge_fault(const struct doctor *doctor, const struct shk_
 
 	if (offers_nothing && cli_show_unusable(node).unhealthy > 0)
 		return (struct verdict){"DevicesUnhealthy", "no device is reported as healthy"};
+	if (offers_nothing && cli_show_unusable(node).unknown > 0)
+		return (struct verdict){"ProfileUnknown", "no device has a known size"};
 	if (offers_nothing && age_s < STARTUP_S)
 		return (struct verdict){"NodeClosed", "newly added, and no GPU is offered yet"};
 	return (struct verdict){fault, find_text(faults, fault)};

@@ -88,6 +88,11 @@ def test_each_fault_has_one_finding_and_one_series(make_daemon):
     assert "upgrade-required" in fixes["DriverUpgradeFailed"]
 
 
+def test_compute_instances_are_not_blamed_on_the_device_plugin(make_daemon):
+    daemon = make_daemon([shapes.mixed("n-split", {"1c.3g.40gb": 6})], DOCUMENTS)
+    assert mentions(daemon) == [("n-split", "ProfileUnknown", "warning")]
+
+
 def test_intended_closures_are_notes_without_a_series(make_daemon):
     daemon = make_daemon(INTENDED + UNREMARKABLE, DOCUMENTS)
     assert mentions(daemon) == sorted((one["metadata"]["name"], "NodeClosed", "note") for one in INTENDED)
