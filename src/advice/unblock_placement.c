@@ -141,7 +141,7 @@ static bool is_smaller(const struct shk_weight *a, const struct shk_weight *b)
 	       a->gib * b->replicas < b->gib * a->replicas;
 }
 
-/* Returns whether the pool's devices are smaller than all that the pod selects. If it selects none,
+/* Returns whether the pool's devices are smaller than any that the pod selects. If it selects none,
  * nvidia.com/gpu stands for a whole GPU. */
 static bool gives_less(const struct shk_plight *plight, const struct shk_pool *pool)
 {
@@ -155,9 +155,9 @@ static bool gives_less(const struct shk_plight *plight, const struct shk_pool *p
 		if (!own || !own->weight.known ||
 		    !shk_placement_selects(plight->claim->pod->placement, base->facts))
 			continue;
-		if (!is_smaller(&pool->weight, &own->weight))
-			return false;
-		is_less = true;
+		if (is_smaller(&pool->weight, &own->weight))
+			return true;
+		is_less = false;
 	}
 	return is_less;
 }

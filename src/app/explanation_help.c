@@ -151,23 +151,41 @@ static void tell_unowned(struct inquiry *q, struct shk_explanation *out)
 			 where));
 }
 
+static bool is_node_change(enum shk_reason reason)
+{
+	return reason == SHK_REASON_MIG_FAILED || reason == SHK_REASON_MIG_RECONFIGURING ||
+	       reason == SHK_REASON_DRIVER_UPGRADING;
+}
+
+static const struct shk_node_base *find_changing_node(const struct inquiry *q)
+{
+	for (size_t i = 0; i < q->n; i++) {
+		if (is_node_change(q->decision.verdicts[i].reason))
+			return q->candidates[i].node->base;
+	}
+	/* The GPU Operator cordons a node for its upgrade, so that it is no candidate. */
+	for (size_t i = 0; i < q->n_others; i++) {
+		const struct shk_node_base *base = q->others[i].node->base;
+
+		if (is_node_change(base->fence) && base->facts->unschedulable &&
+		    (!q->pod->placement || shk_placement_selects(q->pod->placement, base->facts)))
+			return base;
+	}
+	return NULL;
+}
+
 /* No trial can tell what such a node will offer once it is back, so this is no fix. */
 static void tell_closed_node(struct inquiry *q, struct shk_explanation *out)
 {
-	for (size_t i = 0; i < q->n; i++) {
-		enum shk_reason reason = q->decision.verdicts[i].reason;
+	const struct shk_node_base *base = find_changing_node(q);
 
-		if (reason != SHK_REASON_MIG_FAILED && reason != SHK_REASON_MIG_RECONFIGURING &&
-		    reason != SHK_REASON_DRIVER_UPGRADING)
-			continue;
+	if (base)
 		inquiry_note(
 		    q, out,
 		    shk_arena_printf(q->arena,
 				     "Node %s accepts no GPU pods now (%s). An administrator finds "
 				     "the next step with shikirictl doctor",
-				     q->candidates[i].name, shk_reason_row(reason)->code));
-		return;
-	}
+				     base->facts->name, shk_reason_row(base->fence)->code));
 }
 
 void inquiry_find_help(struct inquiry *q, struct shk_explanation *out)

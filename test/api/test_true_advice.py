@@ -11,7 +11,7 @@ from test_dry_run_decisions import GPU, node, owned, pod, replica
 from test_explain_owners import advice
 from test_second_causes import a_gpu_cordon, a_group, a_group_with_a_template, another_scheduler, plant
 from test_situations import SITUATIONS
-from town import MINE, documents, labelled, requiring, running, tainted
+from town import MINE, cordoned, documents, labelled, requiring, running, tainted
 
 ACCEPT = {"shikiri.dev/accept-shared": "true"}
 PLACEMENTS = [{"nodeSelector": {"pool": "own"}}, {"affinity": requiring("pool", "own")}]
@@ -45,6 +45,12 @@ def test_a_pod_is_never_sent_to_smaller_devices(town, placement, own, others, de
     pods = [running("other", {GPU: 1}, "a", ns="nlp"), pod(annotations=ACCEPT, **placement)]
     found = removals(advice(town, [labelled(own, pool="own"), *others], pods))
     assert [text.split(" now, with ")[1].split(" (")[0] for text in found] == [devices] * bool(devices)
+
+
+@pytest.mark.parametrize("unusable", [shapes.disguised("c"), tainted(shapes.single("c"), "team")])
+def test_a_small_device_that_the_pod_cannot_use_excuses_no_other(town, unusable):
+    nodes = [labelled(shapes.cards("a", 1), pool="own"), shapes.single("b", "3g.40gb", 4), labelled(unusable, pool="own")]
+    assert not removals(advice(town, nodes, [running("other", {GPU: 1}, "a", ns="nlp"), pod(**PLACEMENTS[0])]))
 
 
 def test_slices_are_no_way_around_a_ceiling(town):
@@ -106,6 +112,14 @@ def test_a_closed_node_is_named_behind_another_headline(town, label, state, code
     assert any(f"Node a accepts no GPU pods now ({code})" in note and "doctor" in note for note in answer["elsewhere"])
 
 
+@pytest.mark.parametrize("upgraded, placement, is_named", [
+    (cordoned(node()), {}, True), (cordoned(node()), PLACEMENTS[0], False), (tainted(node(), "team"), {}, False)])
+def test_a_driver_upgrade_is_named_behind_its_cordon(town, upgraded, placement, is_named):
+    labelled(upgraded, **{N + "gpu-driver-upgrade-state": "upgrade-failed"})
+    answer = town([upgraded], documents(), [pod(**placement)]).explain("p")
+    assert any("Node a accepts no GPU pods now (DriverUpgrading)" in note for note in answer["elsewhere"]) == is_named
+
+
 @pytest.mark.parametrize("unit, warns", [("memoryGiB", True), ("memoryGiB/H100", False), ("gpuEquivalents", False)])
 def test_a_memory_limit_warns_of_unknown_sizes_until_node_facts_give_them(town, unit, warns):
     unsized = labelled(shapes.cards("c", 1, "NVIDIA-GB10"), **{GPU + ".memory": None})
@@ -113,6 +127,8 @@ def test_a_memory_limit_warns_of_unknown_sizes_until_node_facts_give_them(town, 
     here = town([node(), shapes.cards("b", 1, "NVIDIA-GB10"), unsized], documents({unit: {"ceiling": "256"}}), [pod(nodeSelector=selector)])
     server = here.daemon.admin.url
     assert ("no known size" in " ".join(ctl("doctor", server=server).out.split())) == warns == (not here.schedule("p"))
+    findings = ctl("doctor", "-o", "json", server=server).json()["findings"]
+    assert any("NodeFacts" in one["fix"] for one in findings if one["id"] == "LimitIneffective") == warns
     facts = {"apiVersion": "shikiri.dev/v1", "kind": "NodeFacts", "metadata": {"name": "c"},
              "spec": {"nodeSelector": {"matchLabels": selector}, "memoryGiB": 128}}
     ctl("apply", "-f", "-", server=server, stdin=json.dumps(facts))
