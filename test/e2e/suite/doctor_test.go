@@ -1,6 +1,8 @@
 package suite
 
 import (
+	"errors"
+	"strings"
 	"testing"
 
 	"shikiri.dev/e2e/bed"
@@ -15,6 +17,44 @@ func TestDoctorFindsNothingWhereNothingIs(t *testing.T) {
 	for _, finding := range b.Doctor(b.SchedulerConfig("second", "--scheduler-name", bed.SchedulerName)) {
 		t.Errorf("%s %s: %s", finding.Severity, finding.ID, finding.What)
 	}
+}
+
+func TestDoctorNamesANodeWhoseMIGChangeFailed(t *testing.T) {
+	b := bed.Make(t, bed.Setup{Tenants: strangers(), Nodes: nodes("cut", 1, gpu.Mixed(1, "all-1g.10gb"))})
+	config := b.SchedulerConfig("second", "--scheduler-name", bed.SchedulerName)
+	awaitFindings := func(want string) {
+		t.Helper()
+		bed.Await(t, "doctor's findings about the node are ["+want+"]", bed.Patience, func() bool {
+			var found []string
+			for _, finding := range b.Doctor(config) {
+				if strings.Contains(finding.What, "cut-0") {
+					found = append(found, finding.Severity+" "+finding.ID)
+				}
+			}
+			return strings.Join(found, ", ") == want
+		})
+	}
+	holder := b.Pod("red", "holder", gpu.Slice("1g.10gb"), 1)
+	b.Running(holder)
+	err := b.Fleet.Reconfigure("cut-0", "all-3g.40gb", kubelet.LabelsFirst, func(string) { awaitFindings("note NodeClosed") })
+	if !errors.Is(err, kubelet.ErrInUse) {
+		t.Fatalf("the change ended with %v, although a pod holds a slice", err)
+	}
+	awaitFindings("warning MigManagerStalled")
+
+	// MIG Manager usually resumes the GPU components after a failure.
+	labels := gpu.Resumed()
+	labels["nvidia.com/mig.config.state"] = "failed"
+	b.Must(b.Admin.Merge("/api/v1/nodes/cut-0", map[string]any{"metadata": map[string]any{"labels": labels}}))
+	awaitFindings("warning MigFailed")
+	if n, err := b.Daemon.Metric("shikiri_node_fault", `node="cut-0"`); err != nil || n != 1 {
+		t.Errorf("shikiri_node_fault is %v (%v)", n, err)
+	}
+
+	b.Delete(holder)
+	b.Must(b.Fleet.Reconfigure("cut-0", "all-3g.40gb", kubelet.LabelsFirst, nil))
+	b.Running(b.Pod("red", "after", gpu.Slice("3g.40gb"), 1))
+	awaitFindings("")
 }
 
 func TestDoctorFindsWhatIsWrong(t *testing.T) {
