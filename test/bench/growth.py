@@ -1,16 +1,20 @@
 #!/usr/bin/env python3
-"""The CPU time of a plan, a round of reclaim and /warnings, on four simulated sites at several sizes.
+"""The CPU time of a plan, a round of reclaim and /warnings, on five simulated sites at several sizes.
 
 The daemon is from SHIKIRI_BUILD. README.md describes the sites.
 """
 import argparse
+import copy
 import dataclasses
+import functools
 import json
+import random
 import statistics
 import sys
 import tempfile
 import time
 from collections.abc import Iterator
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from typing import Any
 
@@ -28,6 +32,8 @@ REPLICA_SET = {"apiVersion": "apps/v1", "kind": "ReplicaSet", "name": "serve", "
 POLL_S = 0.01  # A periodic thread pauses for at least 25 ms.
 WAKE_UP_MS = 0.5  # A thread that ran for less had nothing to do.
 ROUND_EVERY_S = 10
+CHANGE_EVERY_S = 5
+MOST_CHANGES = 15
 TIMEOUT_S = 1800
 
 
@@ -38,7 +44,11 @@ class Size:
     pending: int
 
 
-SIZES = {"small": Size(1, 20, 100), "crowded": Size(1, 100, 2000), "large": Size(10, 200, 1000)}
+SIZES = {"small": Size(1, 20, 100), "busy": Size(1, 30, 100), "crowded": Size(1, 100, 2000), "large": Size(10, 200, 1000)}
+
+
+def hours_ago(hours: int) -> str:
+    return time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(time.time() - 3600 * hours))
 
 
 class Site:
@@ -54,7 +64,7 @@ class Site:
 
     def add_pod(self, tenant: str, resources: dict[str, int], node: str = "") -> dict[str, Any]:
         pod: dict[str, Any] = shapes.pod(f"p{len(self.objects)}", resources, tenant, nodeName=node)
-        pod["metadata"]["creationTimestamp"] = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(time.time() - 3600))
+        pod["metadata"]["creationTimestamp"] = hours_ago(1)
         pod["status"] = {"phase": "Running"} if node else {"phase": "Pending", "conditions": [UNSCHEDULABLE]}
         self.objects.append(pod)
         return pod
@@ -91,6 +101,15 @@ def mixed_site(size: Size) -> Site:
     return site
 
 
+def ranked_site(size: Size) -> Site:
+    """Each tenant's Pending pods have four priorities, and have waited for longer than queue.reserveAfter."""
+    site = mixed_site(size)
+    for i, pod in enumerate(site.objects[-size.pending:]):
+        pod["metadata"]["creationTimestamp"] = hours_ago(7)
+        pod["spec"]["priority"] = i // size.tenants % 4
+    return site
+
+
 def shared_site(size: Size, used_nodes: int, spare_replicas: int, quota_of_waiting: dict[str, Any]) -> Site:
     site, n_nodes, n_waiting = Site(), 120 * size.factor, size.tenants // 5
     for i in range(size.tenants):
@@ -118,7 +137,7 @@ def contested_site(size: Size) -> Site:
     return shared_site(size, 80, 0, {REPLICA: guarantee(16)})
 
 
-SITES = {"mixed": mixed_site, "used": used_site, "kept": kept_site, "contested": contested_site}
+SITES = {"mixed": mixed_site, "ranked": ranked_site, "used": used_site, "kept": kept_site, "contested": contested_site}
 
 
 def threads(daemon: Daemon, name: str) -> list[Path]:
@@ -193,38 +212,70 @@ def measure_costs(site: Site, folder: str, baseline: Path | None) -> str:
     return f"{costs}; the baseline's plan {baseline_ms:.1f} ms ({baseline_ms / own_ms:.1f} times)"
 
 
-def measure_quota_age(site: Site, folder: str) -> str:
-    """Adds a Pending pod just after its namespace's GPUQuota was written, and waits until that counts it."""
-    with FakeApi() as api:
-        def written(after: int, path_end: str) -> list[Any]:
-            return [one for one in api.journal.all("PATCH", path_end, after) if one.value and one.value["status"]["pendingPods"]]
+def choose_changes(site: Site) -> list[tuple[dict[str, Any], dict[str, Any]]]:
+    """Returns pairs of a Pending pod to create and a running pod to end. No two pods share a namespace."""
+    pods = [one for one in site.objects if one["kind"] == "Pod"]
+    pending = {pod["metadata"]["namespace"]: pod for pod in pods if not pod["spec"].get("nodeName")}
+    running = {pod["metadata"]["namespace"]: pod for pod in pods if pod["spec"].get("nodeName")}
+    draw, n = random.Random(1), min(MOST_CHANGES, len(pending) // 2)
+    gaining = draw.sample(sorted(pending), n)
+    losing = draw.sample(sorted(running.keys() - set(gaining)), n)
+    return [({**pending[name], "metadata": {"name": "new", "namespace": name, "creationTimestamp": hours_ago(0)}}, running[other])
+            for name, other in zip(gaining, losing, strict=True)]
 
+
+def delays(api: FakeApi, changed_at: dict[str, float], *fields: str) -> str:
+    """Waits until these fields of each namespace's GPUQuota differ from its first write."""
+    def updates(namespace: str) -> list[Any]:
+        first, *later = api.journal.all("PATCH", f"/{namespace}/gpuquotas/shikiri")
+        return [one for one in later if one.value and any(one.value["status"].get(key) != first.value["status"].get(key) for key in fields)]
+
+    seconds = [api.wait_for(functools.partial(updates, name), f"the change in {name}", TIMEOUT_S)[0].at - at
+               for name, at in changed_at.items()]
+    return f"{statistics.median(seconds):.1f} s ({min(seconds):.1f} to {max(seconds):.1f})"
+
+
+def measure_quota_age(site: Site, build: Path) -> str:
+    with FakeApi() as api, tempfile.TemporaryDirectory(prefix="shikiri-bench-") as folder:
         api.kubelet.automatic = False
         api.create_all({"kind": "CustomResourceDefinition", "metadata": {"name": f"{plural}.shikiri.dev"}} for plural in CUSTOM_KINDS)
-        api.create_all(site.objects)
+        api.create_all(copy.deepcopy(site.objects))
         flags = ["--kubeconfig", str(api.write_kubeconfig(f"{folder}/kubeconfig")), "--auth", "none", "--custom-resources", "--namespace-status"]
-        with Daemon(folder, None, site.documents(), args=flags):
-            first = api.wait_for(lambda: written(0, "/gpuquotas/shikiri"), "a GPUQuota", TIMEOUT_S)[0]
-            api.create(site.add_pod(first.path.split("/")[-3], {REPLICA: 1}))
-            later = api.wait_for(lambda: [one for one in written(first.number, first.path)
-                                          if one.value["status"]["pendingPods"] > first.value["status"]["pendingPods"]],
-                                 "the new pod in its GPUQuota", TIMEOUT_S)[0]
-    return f"a GPUQuota counts a new Pending pod after {later.at - first.at:.0f} s"
+        daemon = Daemon(folder, None, site.documents(), args=flags)
+        daemon.argv[0] = str(build / "cmd/shikirid/shikirid")
+        with daemon:
+            api.wait_for(lambda: len(api.objects("gpuquotas")) == len(site.tenants), "every GPUQuota", TIMEOUT_S)
+            publisher = threads(daemon, "publisher")[0]
+            began, began_ms = time.monotonic(), cpu_ms(publisher)
+            created_at, ended_at = {}, {}
+            for new, old in choose_changes(site):
+                time.sleep(CHANGE_EVERY_S)
+                created_at[new["metadata"]["namespace"]] = ended_at[old["metadata"]["namespace"]] = time.monotonic()
+                api.create(new)
+                api.kubelet.set_phase(old["metadata"]["namespace"], old["metadata"]["name"], "Succeeded")
+            share = (cpu_ms(publisher) - began_ms) / 1000 / (time.monotonic() - began)
+            return (f"a GPUQuota counts a new Pending pod after {delays(api, created_at, 'pendingPods')}, "
+                    f"and a pod's end after {delays(api, ended_at, 'used', 'otherLimits')}, at {share:.1%} of a core")
+
+
+def compare_quota_ages(site: Site, baseline: Path | None) -> str:
+    """Both builds run at the same time, so they meet the same load."""
+    with ThreadPoolExecutor() as pool:
+        return "; with the baseline, ".join(pool.map(functools.partial(measure_quota_age, site), [BUILD, baseline] if baseline else [BUILD]))
 
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__.splitlines()[0])
     parser.add_argument("--sites", nargs="+", choices=SITES, default=list(SITES))
-    parser.add_argument("--sizes", nargs="+", choices=SIZES, default=list(SIZES))
-    mode = parser.add_mutually_exclusive_group()
-    mode.add_argument("--baseline", type=Path, metavar="BUILD-DIR", help="also measure a plan of this build")
-    mode.add_argument("--quota-age", action="store_true", help="measure how old a GPUQuota gets instead, in wall time")
+    parser.add_argument("--sizes", nargs="+", choices=SIZES, default=["small", "crowded", "large"])
+    parser.add_argument("--baseline", type=Path, metavar="BUILD-DIR", help="also measure a plan or the GPUQuotas of this build")
+    parser.add_argument("--quota-age", action="store_true", help="measure how old a GPUQuota gets instead, in wall time")
     arguments = parser.parse_args()
     for name in arguments.sites:
         for size in arguments.sizes:
             site = SITES[name](SIZES[size])
             with tempfile.TemporaryDirectory(prefix="shikiri-bench-") as folder:
-                result = measure_quota_age(site, folder) if arguments.quota_age else measure_costs(site, folder, arguments.baseline)
+                result = compare_quota_ages(site, arguments.baseline) if arguments.quota_age else measure_costs(site, folder, arguments.baseline)
             print(f"{name}, {size}: {result}", flush=True)
 
 
