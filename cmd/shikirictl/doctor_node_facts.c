@@ -155,6 +155,9 @@ static void write_document(struct cli *cli, const struct shk_value *node, const 
 		       number, label, *product ? product : "<as in NVIDIA-L4>");
 	if (offers_named_slices(node))
 		shk_buf_puts(out, "\n  migProfiles: {<profile>: <instances per node>}");
+	else if (format_label(cli, node, "nvidia.com/gpu.slices.gi"))
+		shk_buf_puts(out,
+			     "\n  migProfile: <as in 1g.10gb; the labels count slices, not GPUs>");
 	else
 		shk_buf_puts(out, "\n  migProfile: <as in 1g.10gb, or \"\" without MIG>");
 }

@@ -5,6 +5,7 @@
 
 #include "shikiri/advice/revision.h"
 #include "shikiri/core/draft.h"
+#include "shikiri/core/node_fault.h"
 
 /* Another tenant's guaranteed pod is not to blame for a hold, and a sweep's pod is replaced. */
 static bool is_bystander(const struct inquiry *q, const struct shk_alloc *alloc)
@@ -178,14 +179,16 @@ static const struct shk_node_base *find_changing_node(const struct inquiry *q)
 static void tell_closed_node(struct inquiry *q, struct shk_explanation *out)
 {
 	const struct shk_node_base *base = find_changing_node(q);
+	const char *fault = base ? shk_node_fault(base) : NULL;
 
-	if (base)
+	if (base && shk_reason_row(q->decision.furthest)->stage != SHK_AT_POD)
 		inquiry_note(
 		    q, out,
 		    shk_arena_printf(q->arena,
 				     "Node %s accepts no GPU pods now (%s). An administrator finds "
 				     "the next step with shikirictl doctor",
-				     base->facts->name, shk_reason_row(base->fence)->code));
+				     base->facts->name,
+				     fault ? fault : shk_reason_row(base->fence)->code));
 }
 
 void inquiry_find_help(struct inquiry *q, struct shk_explanation *out)

@@ -131,6 +131,12 @@ def test_completing_the_templates_of_doctor(make_daemon, name):
     assert [lost[node] for node in closed if not (is_open(now[node]) and is_right(now[node], labels))] == []
 
 
+def test_the_template_for_slices_does_not_offer_an_empty_profile(make_daemon):
+    node = shapes.single("n")
+    del node["metadata"]["labels"]["nvidia.com/gpu.product"]
+    assert fixes(make_daemon([node]))["NodeFactsNeeded"].endswith("the labels count slices, not GPUs>")
+
+
 def test_a_true_number_of_cards_leads_to_the_profile(make_daemon):
     labels, resources, _ = kind("single")
     daemon = make_daemon([shapes.node("n0", resources, labels | {N + "gpu.product": A100})])

@@ -91,7 +91,7 @@ def test_another_scheduler_is_offered_or_its_rejection_named(town, name, causes,
 def test_max_unavailable_is_not_advised_if_the_deployment_may_stop_the_wrong_pod(town):
     old = [replica(running(f"old-{name}", {GPU: 4}, name)) for name in "ab"]
     first = advice(town, [labelled(node(), pool="own"), node("b")], [*old, replica(pod({GPU: 4}, **PLACEMENTS[0]), revision="bbb")])[0]
-    assert "Recreate" in first["text"] and "maxUnavailable" not in first["text"]
+    assert "Recreate strategy, without rollingUpdate" in first["text"] and "maxUnavailable" not in first["text"]
 
 
 @pytest.mark.parametrize("name", ["nobody's namespace", "two tenants"])
@@ -106,18 +106,19 @@ def test_a_cordon_does_not_hide_a_faulty_gpu(town):
 
 @pytest.mark.parametrize("label, state, code", [
     ("mig.config.state", "failed", "MigFailed"), ("mig.config.state", "pending", "MigReconfiguring"),
-    ("gpu-driver-upgrade-state", "upgrade-failed", "DriverUpgrading")])
+    ("gpu-driver-upgrade-state", "upgrade-failed", "DriverUpgradeFailed")])
 def test_a_closed_node_is_named_behind_another_headline(town, label, state, code):
     answer = town([labelled(node(), **{N + label: state}), shapes.time_sliced("b")], documents(), [pod()]).explain("p")
     assert any(f"Node a accepts no GPU pods now ({code})" in note and "doctor" in note for note in answer["elsewhere"])
 
 
 @pytest.mark.parametrize("upgraded, placement, is_named", [
-    (cordoned(node()), {}, True), (cordoned(node()), PLACEMENTS[0], False), (tainted(node(), "team"), {}, False)])
+    (cordoned(node()), {}, True), (cordoned(node()), PLACEMENTS[0], False), (tainted(node(), "team"), {}, False),
+    (cordoned(node()), {"annotations": {"shikiri.dev/isolation": "node"}}, False)])
 def test_a_driver_upgrade_is_named_behind_its_cordon(town, upgraded, placement, is_named):
     labelled(upgraded, **{N + "gpu-driver-upgrade-state": "upgrade-failed"})
     answer = town([upgraded], documents(), [pod(**placement)]).explain("p")
-    assert any("Node a accepts no GPU pods now (DriverUpgrading)" in note for note in answer["elsewhere"]) == is_named
+    assert any("Node a accepts no GPU pods now (DriverUpgradeFailed)" in note for note in answer["elsewhere"]) == is_named
 
 
 @pytest.mark.parametrize("unit, warns", [("memoryGiB", True), ("memoryGiB/H100", False), ("gpuEquivalents", False)])
