@@ -91,7 +91,7 @@ def test_nothing_looks_broken_after_the_calls(shell):
 def follow_demo(shell, clock, flag):
     """Returns what the demo and the commands that it suggests print, without ports."""
     def run(command):
-        return shell(shlex.join([*clock.prefix, "bash", "-ec", command])).stdout
+        return shell(shlex.join([*clock.prefix, "bash", "-o", "pipefail", "-ec", command])).stdout
 
     # A demo that fails leaves shikirid running too.
     story, hints = run(f"deploy/demo.sh {flag} 2>&1 || true").split("\nNext, ")
@@ -100,6 +100,8 @@ def follow_demo(shell, clock, flag):
         # What `top pods` and `waste` print depends on how many scrapes there have been.
         commands = re.findall(rf"^  (?:export|{CTL}) (?!top pods|waste).*", hints.replace("\\\n", ""), re.M)
         assert any(" dry-run " in command for command in commands)
+        # The queue remembers the plans that it made between the demo's binds, so only the columns up to AGE are fixed.
+        commands = [command + " | tr -s ' ' | cut -d ' ' -f 1-6 | sort" * (" get waiting " in command) for command in commands]
         printed = story + run("\n".join(commands))
         if flag == "--site":
             assert all(matches(shown, run(command)) for command, shown in CALLS)
