@@ -11,7 +11,7 @@ from test_live_preempt import preempt
 from test_live_reclaim import DOCUMENTS, fill, plans
 from test_patient_evictions import BORROWERS, LENDER, both_modes, urgent
 from test_stuck_pods import deleted, fail
-from test_usable_guarantees import owner, pod, tenant, victims
+from test_usable_guarantees import owner, pod, tenant, victims, waiting
 from town import band, listed
 
 
@@ -128,6 +128,42 @@ def test_replicas_behind_an_eviction_do_not_wait_for_a_slow_pod(world):
     daemon = world.start(documents=LENDER, args=EVICT)
     for i in range(4):
         assert sorted(preempt(daemon, pod("l", f"replica-{i}", 2, priority=100), uids)) == ["cards-a", "cards-c"]
+
+
+def start_beside_a_slow_pod(world, args, n_jobs, **spec):
+    """Jobs of two GPUs run on cards-a, and a slow pod is leaving cards-b. Returns the daemon, and a victim on each."""
+    world.api.create_all([shapes.namespace("l"), shapes.namespace("b")])
+    world.api.kubelet.automatic = False
+    world.api.change("nodes", "cards-c", lambda one: one.setdefault("spec", {}).update(unschedulable=True))
+    jobs = [world.running(f"job-{i}", "cards-a", {GPU: 2}, "b", **spec) for i in range(n_jobs)]
+    slow = world.running("slow", "cards-b", {GPU: 8}, "b")
+    world.api.delete_pod("slow", "b", grace=600)
+    return world.start(documents=LENDER, args=args), {"cards-a": [jobs[0]["metadata"]["uid"]], "cards-b": [slow["metadata"]["uid"]]}
+
+
+@both_modes
+@pytest.mark.parametrize("is_nominated", [True, False], ids=["after a preemption", "on free GPUs"])
+def test_another_pods_turn_does_not_send_a_pod_to_a_slow_one(world, args, is_nominated):
+    daemon, uids = start_beside_a_slow_pod(world, args, 3)
+    first = world.waiting("first", {GPU: 2}, "l", priority=200)
+    if is_nominated:
+        world.api.change("pods", "first", lambda one: nominated(one, "cards-a"), "l")
+    last = world.pod("last", {GPU: 2}, "l", priority=100)
+    waiting(daemon, "first", "last")
+    assert preempt(daemon, last, uids) == {}
+    assert daemon.passes(world.now(first), ["cards-a"]) and daemon.bind(first, "cards-a") == ""
+    if is_nominated:
+        eventually(lambda: world.nudges(last), "kube-scheduler is made to retry the pod")
+    assert list(preempt(daemon, last, uids)) == ["cards-a"]
+
+
+@pytest.mark.parametrize("n_jobs, grace_s", [(3, 600), (4, 30)], ids=["a turn beside slow victims", "a reservation"])
+def test_a_slow_pod_is_offered_unless_only_a_turn_protects_quick_victims(world, n_jobs, grace_s):
+    daemon, uids = start_beside_a_slow_pod(world, [], n_jobs, terminationGracePeriodSeconds=grace_s)
+    world.waiting("first", {GPU: 2}, "l", priority=200, nodeSelector={"kubernetes.io/hostname": "cards-a"})
+    last = world.pod("last", {GPU: 2}, "l", priority=100)
+    waiting(daemon, "first", "last")
+    assert list(preempt(daemon, last, uids)) == ["cards-b"]
 
 
 def test_a_nomination_whose_victim_hangs_is_withdrawn_twice(world):
