@@ -244,7 +244,8 @@ static const char *say_unweighable(const struct scene *scene)
 		    node_of(scene));
 	return shk_arena_printf(
 	    scene->arena,
-	    "The size of %s on %s is unknown: set memoryGiB in a NodeFacts document for %s",
+	    "The size of %s on %s is unknown: set memoryGiB, computeSlices and memorySlices "
+	    "in a NodeFacts document for %s",
 	    subject_of(scene), node_of(scene), scene->candidate->node->base->product);
 }
 

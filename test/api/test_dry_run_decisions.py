@@ -203,6 +203,7 @@ def test_a_rolling_update_without_room_is_reported(predict, strategy, spare, sta
     report = predict([node(), replica(old()), *spare], {**WEB, "spec": {**WEB["spec"], "strategy": strategy}})
     assert report["verdict"] == "Fits" and ("may stall" in report["caveats"]) == stalls
     assert ("may take their GPUs" in report["caveats"]) == stalls and "maxUnavailable" not in report["caveats"]
+    assert ("without rollingUpdate" in report["caveats"]) == stalls
 
 
 def test_stopping_the_old_pods_is_not_advised_if_no_new_pod_would_start(predict):

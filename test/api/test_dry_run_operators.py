@@ -315,7 +315,7 @@ def rolling(surge, unavailable):
     (apps("StatefulSet"), "podManagementPolicy: Parallel"),
     (apps("StatefulSet", NAMED), "podManagementPolicy: Parallel"),
     (apps("Deployment"), "maxSurge: 100%"),
-    (rolling("34%", "33%"), "Recreate, with which Pending pods may take their GPUs"),
+    (rolling("34%", "33%"), "Recreate without rollingUpdate, with which Pending pods may take their GPUs"),
     (mpi_job(pod=NAMED, launcherCreationPolicy="WaitForWorkersReady"), "launcherCreationPolicy: AtStartup"),
     (job_set(role("a", 1, NAMED), role("b", 2, NAMED), startupPolicy={"startupPolicyOrder": "InOrder"}), "AnyOrder"),
     (job_set(role("a", 1, NAMED), role("b", 2, NAMED, dependsOn=[{"name": "a"}])), "dependsOn"),
