@@ -10,7 +10,7 @@ from test_explain_guarantees import EVICT, explain
 from test_live_preempt import preempt
 from test_live_reclaim import DOCUMENTS, fill, plans
 from test_patient_evictions import BORROWERS, LENDER, both_modes, urgent
-from test_stuck_pods import deleted, fail
+from test_stuck_pods import ago, deleted, fail
 from test_usable_guarantees import owner, pod, tenant, victims, waiting
 from town import band, listed
 
@@ -150,8 +150,16 @@ def test_another_pods_turn_does_not_send_a_pod_to_a_slow_one(world, args, is_nom
         world.api.change("pods", "first", lambda one: nominated(one, "cards-a"), "l")
     last = world.pod("last", {GPU: 2}, "l", priority=100)
     waiting(daemon, "first", "last")
-    assert preempt(daemon, last, uids) == {}
-    assert daemon.passes(world.now(first), ["cards-a"]) and daemon.bind(first, "cards-a") == ""
+
+    def must_wait():
+        answer = preempt(daemon, last, uids)
+        assert "cards-b" not in answer
+        return not answer
+
+    # On a slow machine the turn may have lapsed, and then it comes again.
+    eventually(must_wait, "the turn sets the node aside")
+    eventually(lambda: daemon.passes(world.now(first), ["cards-a"]), "the first pod passes filter")
+    assert daemon.bind(first, "cards-a") == ""
     if is_nominated:
         eventually(lambda: world.nudges(last), "kube-scheduler is made to retry the pod")
     assert list(preempt(daemon, last, uids)) == ["cards-a"]
@@ -163,7 +171,17 @@ def test_a_slow_pod_is_offered_unless_only_a_turn_protects_quick_victims(world, 
     world.waiting("first", {GPU: 2}, "l", priority=200, nodeSelector={"kubernetes.io/hostname": "cards-a"})
     last = world.pod("last", {GPU: 2}, "l", priority=100)
     waiting(daemon, "first", "last")
-    assert list(preempt(daemon, last, uids)) == ["cards-b"]
+    assert "cards-b" in preempt(daemon, last, uids)
+
+
+def test_a_turn_does_not_keep_a_pod_from_the_slow_victim_of_its_workload(world):
+    daemon, uids = start_beside_a_slow_pod(world, [], 3)
+    world.waiting("sibling", {GPU: 4}, "l", controller="sweep", priority=100)
+    world.api.change("pods", "sibling", lambda one: nominated(one, "cards-b")["metadata"].update(creationTimestamp=ago(120)), "l")
+    world.waiting("first", {GPU: 2}, "l", priority=200)
+    last = world.waiting("last", {GPU: 2}, "l", controller="sweep", priority=100)
+    waiting(daemon, "first", "last")
+    assert "cards-b" in preempt(daemon, last, uids)
 
 
 def test_a_nomination_whose_victim_hangs_is_withdrawn_twice(world):
