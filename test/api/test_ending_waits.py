@@ -50,6 +50,12 @@ def test_a_nominated_pod_needs_no_reboot_of_another_node(make_daemon, node, advi
     assert ("reboot the node" in explain(daemon).text) == advises_reboot
 
 
+def test_the_advice_waits_for_the_grace_period_that_ends_first(make_daemon):
+    others = [pod("b", "running", 8, "n2", age=9000), deleted(pod("b", "slow", 8, "n1", age=9000), -600)]
+    daemon = make_daemon([*nodes(3), *others, deleted(pod("b", "quick", 8, "n0"), -100), nominated(urgent(8), "n0")], BORROWERS)
+    assert "wait until the terminating pod b/quick ends" in explain(daemon).text
+
+
 def restarted_job(make_daemon, due_s: int):
     """b has deleted its job, and runs the replacement on the GPUs that l lends."""
     cluster = [*nodes(2), deleted(pod("b", "old", 8, "n0", age=9000), due_s), pod("b", "new", 8, "n1"), pod("l", "p", 8)]
