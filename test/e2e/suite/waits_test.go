@@ -61,6 +61,32 @@ func TestWaitsNotForASlowPod(t *testing.T) {
 	}
 }
 
+// kube-scheduler is frozen, so that it tries the second replica during the first one's turn.
+func TestWaitsNotForASlowPodDuringATurn(t *testing.T) {
+	b := evictionBed(t, "evict", 2, lending("serve", 8))
+	jobs := runGuests(b, 4, gpus(2, pinnedTo("n-0"), bed.WithPriority(cheap), bed.StoppingFor(2*time.Second)))
+	slow := resident(b, "guest", "slow", gpu.Card, 8, cheap, stoppingSlowly)
+	defer b.Fleet.StopContainers(slow)
+	b.AskDelete(slow)
+	// The watch shows this pod after the deletion.
+	awaitExplanation(b, b.Pod("guest", "marker", gpu.Card, 9), "Pending")
+	first := b.Pod("serve", "first", gpu.Card, 2, bed.WithPriority(urgent))
+	bed.Await(t, "a job is preempted", bed.Patience, anyEvicted(b, jobs...))
+	bed.Await(t, "the pod is nominated or bound", bed.Patience, func() bool {
+		now := b.Now(first)
+		return now.Status.NominatedNodeName != "" || now.Spec.NodeName != ""
+	})
+	var second *kube.Pod
+	b.Scheduler.Freeze(func() {
+		second = b.Pod("serve", "second", gpu.Card, 2, bed.WithPriority(urgent))
+		// The victim ends meanwhile. Any other order of events must give the same result.
+		time.Sleep(2500 * time.Millisecond)
+	})
+	b.Running(first)
+	b.RunningWithin(second, 2*bed.Patience)
+	expectEvictions(b, jobs, 2)
+}
+
 func TestWaitsNotForAVictimThatHangs(t *testing.T) {
 	bed.FullOnly(t)
 	for _, reclaim := range []string{"evict", "report"} {
