@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"shikiri.dev/e2e/bed"
 	"shikiri.dev/e2e/kube"
@@ -174,7 +175,9 @@ func (s *referenceSite) deleteWorkloads() {
 		}
 	}
 	s.Clear()
-	s.JudgeLedger()
+	// If a pod is bound while the API server handles its deletion, it gets no grace period. After such a force
+	// deletion, shikirid may keep the allocation for the pod's own 30 s and another 30 s.
+	s.JudgeLedgerWithin(time.Minute + bed.Patience)
 }
 
 // reset leaves no workload, grant or band, and gives each tenant its recommended quota.
