@@ -11,14 +11,17 @@ import time
 from datetime import datetime
 
 import pytest
+import yaml
 
 import harness
 import ports
 from fake_clock import DATES, FakeClock, needs_fake_clock
 from live import eventually
 from printed import matches
+from test_cli import ctl
 
-SECTION = (harness.ROOT / "README.md").read_text().split("\n## Call the API\n")[1].split("\n## ")[0]
+SECTIONS = dict(part.split("\n", 1) for part in (harness.ROOT / "README.md").read_text().split("\n## "))
+SECTION = SECTIONS["Call the API"]
 START = re.search(r"`(.*?)`", SECTION)[1]
 CALLS = re.findall(r"^(curl .*?\n# (.*?))$", SECTION, re.M | re.S)
 CTL = "build/cmd/shikirictl/shikirictl"
@@ -152,3 +155,11 @@ def test_the_pod_binds_once_it_is_created_as_the_quick_start_says(shell):
 
 def test_the_demo_starts_only_one_cluster(shell):
     assert "either --site or --large" in shell(START + " --large", status=64).stderr
+
+
+def test_the_extenders_lines_are_those_that_the_command_prints():
+    section = SECTIONS["Register the extender"].replace("CLUSTER-IP", "127.0.0.1")
+    command = re.search(r"^shikirictl (scheduler-config .*)", section, re.M)[1]
+    (shown,) = yaml.safe_load(re.search(r"^(extenders:\n.*?)^```", section, re.M | re.S)[1])["extenders"]
+    (printed,) = yaml.safe_load(ctl(*shlex.split(command), "--snapshot", harness.ROOT / "deploy/example/cluster.json").out)["extenders"]
+    assert shown == {key: value for key, value in printed.items() if key in shown or key.endswith("Verb")}

@@ -13,7 +13,14 @@ CHARTED = [
     ("Nodes of two GPUs, 3 runs", ["16x2-70"], ["fixed", "tuned", "shikiri"]),
     ("Nodes of one GPU, 3 runs", ["32x1-70"], ["fixed", "tuned", "shikiri"]),
 ]
-LEFT, BAR, TOP, ROW = 240, 560, 50, 20
+# The README's readers have not seen the method, so the chart describes the set-ups that the tables only name.
+LABELS = SETUPS | {
+    "most": "Anti-affinity, fullest node first",
+    "tuned": "Anti-affinity, services kept together",
+    "tuned-task": "Anti-affinity, services together and repacked daily",
+    "shikiri-task": "shikiri, services repacked daily",
+}
+LEFT, BAR, TOP, ROW = 340, 500, 50, 20
 
 
 def values(runs: Runs, workloads: list[str], setup: str, measure: str) -> list[float]:
@@ -52,7 +59,7 @@ def chart(runs: Runs) -> str:
         lines.append(f'<text x="12" y="{y}" font-weight="bold">{title}</text>')
         for setup, percent in unserved.items():
             y, width = y + ROW, percent * scale
-            lines += [f'<text x="24" y="{y}">{SETUPS[setup]}</text>',
+            lines += [f'<text x="24" y="{y}">{LABELS[setup]}</text>',
                       f'<path d="M{LEFT} {y - 11}h{width:.1f}v14H{LEFT}" fill="{"#5ae" if "shikiri" in setup else "#bbb"}"/>',
                       f'<text x="{LEFT + width + 5:.0f}" y="{y}">{percent:.1f}%</text>']
         y += ROW * 3 // 2
