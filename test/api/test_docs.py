@@ -107,6 +107,15 @@ def test_the_quick_start_prints_its_figures_and_no_log_on_any_date(year, checkou
         assert daemon.log() == ""
 
 
+def test_a_pod_fits_on_the_hand_written_mig_node(checkout):
+    node = re.search(r"^```yaml node.yaml\n(.*?)^```", (DOCS / "reference/dry-runs.md").read_text(), re.M | re.S)[1]
+    (checkout / "node.yaml").write_text(node)
+    (checkout / "tenant.yaml").write_text("apiVersion: shikiri.dev/v1\nkind: Tenant\nmetadata: {name: a}\nspec: {namespaces: [a]}\n")
+    result = ctl("dry-run", "--snapshot", "node.yaml", "--apply", "tenant.yaml", "-n", "a", "-o", "json",
+                 "-f", "deploy/example/site/workloads/online.yaml")
+    assert [(pod["verdict"], pod["node"]) for pod in result.json()["pods"]] == [("Fits", "a100")] and not result.err
+
+
 def test_reference_of_commands_is_current():
     generated = subprocess.run([DOCS / "generate-commands.py", harness.BUILD], capture_output=True, text=True,
                                check=True, timeout=600).stdout
