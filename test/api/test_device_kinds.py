@@ -2,7 +2,6 @@
 import time
 
 import pytest
-import yaml
 
 import shapes
 from fakeapi.store import CUSTOM_KINDS
@@ -57,12 +56,11 @@ def test_a_ceiling_may_cover_several_profiles(make_daemon):
 
 
 @pytest.mark.parametrize("unit", ["gpuEquivalents", GPU])
-def test_the_advised_quota_names_whole_gpus(make_daemon, unit):
+def test_a_warning_names_the_unit_of_whole_gpus(make_daemon, unit):
     daemon = make_daemon([*site(), shapes.disguised("shared", product=H100)], listed(tenant("a")))
     warning, = apply(daemon, listed(owner("a", 4, unit=unit)))["warnings"]
-    quota = yaml.safe_load(warning.partition("replace that entry with ")[2])
-    assert quota[f"{GPU}/{H100}/whole"]["guaranteed"] == 4
-    assert not apply(daemon, listed(tenant("a", quota))).get("warnings")
+    assert f"{GPU}/{H100}/whole" in warning
+    assert not apply(daemon, listed(owner("a", 4, unit=f"{GPU}/{H100}/whole"))).get("warnings")
 
 
 def test_a_price_of_a_profile_gets_a_warning(make_daemon):
@@ -161,7 +159,7 @@ def test_a_guarantee_of_any_kind_leaves_a_kept_kind_alone(make_daemon):
 def test_overlapping_guarantees_need_no_node_pool(make_daemon):
     answer = apply(make_daemon(site(), listed(tenant("a"))), listed(owner("a", 4, unit="gpuEquivalents/H100"), owner("b", 14, 14, SMALL)))
     warning, = [text for text in answer["warnings"] if "overlaps" in text]
-    assert f"{GPU}/{H100}/whole: {{guaranteed: 4" in warning
+    assert f"{GPU}/{H100}/whole" in warning
 
 
 def test_scarcity_counts_all_kinds_of_a_model(make_daemon):

@@ -10,13 +10,13 @@ from test_quota_status import cli, findings
 BLOCKED = 'shikiri_reclaim_blocked_by_pdb{tenant="vision"} 1'
 
 
-def test_the_advised_quota_keeps_whole_gpus_and_ends_the_warning(make_daemon):
+def test_a_guarantee_of_whole_gpus_keeps_them_and_ends_the_warning(make_daemon):
     daemon = make_daemon([shapes.cards("n1"), shapes.time_sliced("soft")], tenants(None))
     quota = keeps("gpuEquivalents", 6, lendable=4)
     warning, = [text for text in apply(daemon, tenants(None, quota))["warnings"] if "every whole GPU" in text]
     finding = findings(daemon)["GuaranteeAtRisk"]
     assert (finding["severity"], finding["what"]) == ("note", warning) and most(daemon) == 8
-    answer = apply(daemon, tenants(None, yaml.safe_load(warning.partition("replace that entry with ")[2])))
+    answer = apply(daemon, tenants(None, keeps(GPU, 6, lendable=4)))
     assert "whole GPU" not in str(answer) and "GuaranteeAtRisk" not in findings(daemon) and most(daemon) == 6
 
 

@@ -96,7 +96,8 @@ static struct cap find_cap(const struct check *check, const struct shk_limit *li
 		cap.text = shk_arena_printf(
 		    check->arena,
 		    "the %s of %s %s is capped%s by the tenant's %s of %s %s, because a pod must "
-		    "stay within both; raise that too, or remove it",
+		    "stay within both; raise that too; see "
+		    "docs/reference/quota.md#warnings-about-guarantees",
 		    field_names[field], shk_parts_text(own.parts, check->arena), limit->unit,
 		    reach == CAPS_ALL ? "" : " for whole GPUs", field_names[other.field],
 		    shk_parts_text(other.parts, check->arena), other.limit->unit);

@@ -10,7 +10,6 @@ struct shk_devices {
 	struct shk_amount amount;
 	const struct shk_node_pool *node_pool;
 	const char *scope; /* in a unit: "MODEL", or "MODEL/KIND" if the model has several kinds */
-	int64_t replicas;  /* of each GPU or slice, on the first node */
 	/* Another name under which a DeviceClass offers some of them, or NULL. */
 	const char *other_resource;
 };

@@ -1,5 +1,5 @@
 /* mixed_units.h - finds quota units that count whole GPUs together with MIG slices or replicas, and
- * prints the quota by model that tells them apart. Pure. */
+ * names the units that tell them apart. Pure. */
 #ifndef SHIKIRI_CORE_WARNINGS_MIXED_UNITS_H
 #define SHIKIRI_CORE_WARNINGS_MIXED_UNITS_H
 
@@ -19,9 +19,15 @@ const char *shk_plain_resource_warning(const struct shk_inventory *inventory,
 				       const struct shk_quota_entry *entry,
 				       struct shk_arena *arena);
 
-/* Advice that moves the entry's guarantee to the models of these whole GPUs. */
-const char *shk_guarantee_by_model(const struct shk_inventory *inventory,
-				   const struct shk_tenant *tenant,
-				   const struct shk_quota_entry *entry, struct shk_arena *arena);
+/* Returns the end of a warning: a link to the guide, after a unit for each kind of device that this
+ * unit covers. It has no amounts, because only the administrator knows what a quota was meant for.
+ */
+const char *shk_narrower_units(const struct shk_inventory *inventory,
+			       const struct shk_tenant *tenant, const char *unit,
+			       struct shk_arena *arena);
+
+/* Returns whether the unit counts no slice or replica that the tenant may use. */
+bool shk_unit_has_only_whole_gpus(const struct shk_inventory *inventory,
+				  const struct shk_tenant *tenant, const char *unit);
 
 #endif

@@ -142,60 +142,6 @@ struct shk_overlaps *shk_overlaps_new(const struct shk_view *view,
 	return overlaps;
 }
 
-/* --- the advice ------------------------------------------------------------------------------- */
-
-/* The whole GPUs among these kinds that the narrower guarantees leave. */
-static struct shk_inventory list_unpromised(const struct shk_overlaps *overlaps, uint64_t kinds)
-{
-	struct shk_devices *items =
-	    SHK_NEW_ARRAY(overlaps->arena, overlaps->inventory.n, struct shk_devices);
-	size_t n = 0;
-
-	for (size_t i = 0; i < overlaps->inventory.n; i++) {
-		const struct shk_devices *all = &overlaps->inventory.items[i];
-		int64_t left = equivalents_of(all);
-		struct shk_devices *rest = &items[n];
-
-		for (const struct set *set = overlaps->sets;
-		     set < overlaps->sets + overlaps->n_sets && left > 0; set++)
-			left -=
-			    has_kind(set->kinds, i) && kinds & ~set->kinds ? set->guaranteed : 0;
-		*rest = *all;
-		if (!has_kind(kinds, i) || all->amount.kind != SHK_POOL_CARD || left <= 0 ||
-		    !shk_muldiv(all->amount.count, left, 1, equivalents_of(all),
-				&rest->amount.count))
-			continue;
-		rest->all.resources = (struct shk_vector){&rest->amount, 1};
-		rest->all.charge =
-		    shk_charge_fraction(all->all.charge, rest->amount.count, all->amount.count);
-		n += rest->amount.count > 0;
-	}
-	return (struct shk_inventory){items, n};
-}
-
-/* If only node pools tell the devices apart, no quota by model helps. */
-static const char *advise(const struct shk_overlaps *overlaps, const struct shk_tenant *tenant,
-			  const struct shk_quota_entry *entry, uint64_t others,
-			  const struct shk_devices *contested)
-{
-	const struct shk_inventory *inventory = &overlaps->inventory;
-	const struct shk_inventory unpromised = list_unpromised(
-	    overlaps, covered_by(inventory, entry->unit) & usable_by(inventory, tenant));
-
-	for (size_t i = 0; i < inventory->n; i++) {
-		const struct shk_devices *one = &inventory->items[i];
-
-		if (!has_kind(others, i) || !shk_str_equals(one->scope, contested->scope) ||
-		    !shk_str_equals(one->amount.resource, contested->amount.resource))
-			continue;
-		return one->all.node_pool
-			   ? shk_arena_printf(overlaps->arena, "move the guarantee to %s@%s",
-					      entry->unit, one->all.node_pool)
-			   : "put the other nodes in a NodePool, and move the guarantee to that";
-	}
-	return shk_guarantee_by_model(&unpromised, tenant, entry, overlaps->arena);
-}
-
 const char *shk_overlap_warning(const struct shk_overlaps *overlaps,
 				const struct shk_tenant *tenant,
 				const struct shk_quota_entry *entry)
@@ -218,7 +164,7 @@ const char *shk_overlap_warning(const struct shk_overlaps *overlaps,
 		    "Tenant/%s: its guarantee in %s overlaps another tenant's, which needs %s of "
 		    "the model %s, and reclaim cannot evict its pods from those; %s",
 		    tenant->name, entry->unit, contested->amount.resource, contested->all.model,
-		    advise(overlaps, tenant, entry, kinds & ~set->kinds, contested));
+		    shk_narrower_units(inventory, tenant, entry->unit, overlaps->arena));
 	}
 	return NULL;
 }

@@ -153,9 +153,7 @@ static void a_general_guarantee_may_be_kept_on_replicas(void **state)
 	expect(&town, SHK_RISK_NO_WHOLE_GPU,
 	       "that it needs, and an idle shared pool may stay closed");
 	town_shared(&town, "s1", 1, 4);
-	expect(&town, SHK_RISK_NO_WHOLE_GPU,
-	       "with {gpuEquivalents: {ceiling: 99}, nvidia.com/gpu/NVIDIA-H100-80GB-HBM3: "
-	       "{guaranteed: 12, lendable: 4, ceiling: unlimited}}");
+	expect(&town, SHK_RISK_NO_WHOLE_GPU, "covers " GPU "/NVIDIA-H100-80GB-HBM3, ");
 	expect(&town, SHK_RISK_NO_WHOLE_GPU, "can take every whole GPU");
 	tenant->quota[0].lendable = UNITS(12);
 	expect(&town, SHK_RISK_NO_WHOLE_GPU, NULL);
@@ -178,30 +176,9 @@ static void the_advice_tells_whole_gpus_from_slices_of_the_same_name(void **stat
 	town_single(&town, "slices", 8);
 	guarantee(&town, "a", "a", GENERAL, 4);
 	town_label(&town, whole, GPU ".product", "NVIDIA-L40S");
-	expect(&town, SHK_RISK_NO_WHOLE_GPU, "nvidia.com/gpu/NVIDIA-L40S: {guaranteed: 4,");
+	expect(&town, SHK_RISK_NO_WHOLE_GPU, "nvidia.com/gpu/NVIDIA-L40S");
 	town_label(&town, whole, GPU ".product", town_find(&town, "slices")->base->product);
-	expect(&town, SHK_RISK_NO_WHOLE_GPU, "/whole: {guaranteed: 4,");
-	town_close(&town);
-}
-
-static void a_large_guarantee_moves_to_several_models(void **state)
-{
-	struct town town;
-	struct town_tenant *tenant;
-
-	(void)state;
-	town_open(&town);
-	town_label(&town, town_cards(&town, "few", 2), GPU ".product", "A10");
-	town_label(&town, town_cards(&town, "many", 4), GPU ".product", "L4");
-	town_label(&town, town_cards(&town, "more", 4), GPU ".product", "L4");
-	town_shared(&town, "shared", 4, 4);
-	tenant = guarantee(&town, "a", "a", GENERAL, 12);
-	tenant->quota[0].lendable = UNITS(3);
-	tenant->quota[0].ceiling = UNITS(25) / 2;
-	expect(&town, SHK_RISK_NO_WHOLE_GPU,
-	       "{gpuEquivalents: {ceiling: \"12.5\"}, nvidia.com/gpu/L4: {guaranteed: 8, ceiling: "
-	       "unlimited}, nvidia.com/gpu/A10: {guaranteed: 2, lendable: 1, ceiling: unlimited}}, "
-	       "and guarantee the other 2 as");
+	expect(&town, SHK_RISK_NO_WHOLE_GPU, "/whole");
 	town_close(&town);
 }
 
@@ -219,9 +196,7 @@ static void a_general_guarantee_overlaps_a_lent_model(void **state)
 	any = guarantee(&town, "any", "any", GENERAL, 8);
 	expect(&town, SHK_RISK_OVERLAP, NULL);
 	lab->quota->lendable = UNITS(6);
-	expect(&town, SHK_RISK_OVERLAP,
-	       "{gpuEquivalents: {ceiling: 99}, " GPU
-	       "/NVIDIA-A100: {guaranteed: 8, ceiling: unlimited}}");
+	expect(&town, SHK_RISK_OVERLAP, "covers " GPU "/NVIDIA-A100, " GPU "/NVIDIA-H100");
 	any->quota->guaranteed = UNITS(2);
 	expect(&town, SHK_RISK_OVERLAP, NULL);
 	any->quota->guaranteed = UNITS(8);
@@ -248,7 +223,7 @@ static void a_general_guarantee_overlaps_the_nodes_outside_its_pool(void **state
 	town_label(&town, town_cards(&town, "n2", 8), label.key, lab);
 	guarantee(&town, lab, lab, GENERAL, 8);
 	guarantee(&town, "other", "other", GENERAL, 8);
-	expect(&town, SHK_RISK_OVERLAP, "move the guarantee to gpuEquivalents@lab");
+	expect(&town, SHK_RISK_OVERLAP, "those; see docs/guide/tenants.md#divide-a-guarantee");
 	town_close(&town);
 }
 
@@ -295,7 +270,6 @@ int main(void)
 	    cmocka_unit_test(an_isolated_tenant_needs_nodes_of_its_own),
 	    cmocka_unit_test(a_general_guarantee_may_be_kept_on_replicas),
 	    cmocka_unit_test(the_advice_tells_whole_gpus_from_slices_of_the_same_name),
-	    cmocka_unit_test(a_large_guarantee_moves_to_several_models),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

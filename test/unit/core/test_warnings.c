@@ -88,8 +88,7 @@ static void a_plain_resource_counts_replicas_like_gpus(void **state)
 	town_quota(town_tenant(&town, "b", NULL, "b"), GPU, -1, 0, 0);
 	town_quota(town_tenant(&town, "c", NULL, "c"), GPU "/L4", -1, 3, 0);
 	town_settle(&town);
-	expect(&town, "Tenant/a",
-	       "{" GPU "/A10: {guaranteed: 2, ceiling: 3}, " GPU "/L4: {ceiling: 12}}");
+	expect(&town, "Tenant/a", "covers " GPU "/A10, " GPU "/L4 (see");
 	expect(&town, "Tenant/b", NULL);
 	expect(&town, "Tenant/c", NULL);
 	town_close(&town);
