@@ -25,7 +25,7 @@ struct shk_limit {
 	int64_t used;     /* live allocations and holds, but for the pod's own hold */
 	int64_t deferred; /* of that: by deferred allocations, which fill no guarantee */
 	int64_t ahead;    /* of that: by pods that stand on the guarantee before the asker */
-	int64_t borrowed; /* live allocations of class borrowed, where there is a guarantee */
+	int64_t borrowed; /* live allocations of class borrowed */
 	int64_t room;     /* what may still be borrowed; only shk_quota_totals_limits computes it */
 };
 

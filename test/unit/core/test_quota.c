@@ -322,7 +322,7 @@ static void adoption_is_classed_but_never_refused(void **state)
 	town_close(&town);
 }
 
-static void a_cap_takes_no_part_in_borrowing(void **state)
+static void a_ceiling_shows_what_is_borrowed(void **state)
 {
 	struct town town;
 	struct shk_limits limits;
@@ -336,7 +336,7 @@ static void a_cap_takes_no_part_in_borrowing(void **state)
 	build_limits(&town, tenant, &limits);
 	assert_int_equal(limits.items[0].borrowed, UNITS(3));
 	assert_int_equal(limits.items[1].used, UNITS(240));
-	assert_int_equal(limits.items[1].borrowed, 0);
+	assert_int_equal(limits.items[1].borrowed, UNITS(240));
 	town_close(&town);
 }
 
@@ -379,7 +379,7 @@ int main(void)
 	    cmocka_unit_test(grants_raise_limits_until_they_end),
 	    cmocka_unit_test(sums_that_overflow_refuse),
 	    cmocka_unit_test(adoption_is_classed_but_never_refused),
-	    cmocka_unit_test(a_cap_takes_no_part_in_borrowing),
+	    cmocka_unit_test(a_ceiling_shows_what_is_borrowed),
 	    cmocka_unit_test(inside_the_guarantee_needs_a_stated_one),
 	};
 
