@@ -80,6 +80,8 @@ enum cli_exit cli_change(struct cli *cli, const struct cli_change *change)
 		return exit;
 	cli_tell_warnings(cli, answer);
 	print(cli, change, answer);
+	if (change->ret_answer)
+		*change->ret_answer = answer;
 	return CLI_OK;
 }
 

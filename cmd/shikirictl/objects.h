@@ -38,6 +38,8 @@ struct cli_change {
 	const struct shk_buf *body; /* NULL: none */
 	const char *object;         /* "tenant/vision" */
 	const char *done;           /* "deleted" */
+	/* Unless it is NULL, this receives the response, which is in the CLI's arena. */
+	const struct shk_value **ret_answer;
 };
 
 /* Makes the change with --reason and --dry-run, and tells it with what the daemon warns of. */

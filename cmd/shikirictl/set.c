@@ -38,6 +38,13 @@ static const char *const amounts[] = {"guaranteed", "ceiling", "lendable"};
 
 #define N_AMOUNTS (sizeof amounts / sizeof amounts[0])
 
+static void tell_following_ceiling(const struct cli *cli)
+{
+	cli_say("note: the ceiling follows the guarantee, so it is %s too; to let the tenant "
+		"borrow, set a higher --ceiling",
+		cli_value(cli, "guaranteed"));
+}
+
 /* --- from now on ---------------------------------------------------------------------------- */
 
 static void write_patch(struct cli *cli, struct shk_buf *out)
@@ -59,6 +66,8 @@ static void write_patch(struct cli *cli, struct shk_buf *out)
 
 static enum cli_exit set_quota(struct cli *cli, const char *tenant)
 {
+	const struct shk_value *answer = NULL;
+	const struct shk_value *entry;
 	struct shk_buf text = {0};
 	enum cli_exit exit;
 
@@ -72,8 +81,14 @@ static enum cli_exit set_quota(struct cli *cli, const char *tenant)
 				   .body = &text,
 				   .object = shk_arena_printf(&cli->arena, "tenant/%s", tenant),
 				   .done = "quota updated",
+				   .ret_answer = &answer,
 			       });
 	shk_buf_fini(&text);
+	/* A ceiling that equals the guarantee is not stored. */
+	entry = shk_value_get(shk_value_get(answer, "spec"), cli_value(cli, "unit"));
+	if (entry && !shk_value_get(entry, "ceiling") && cli_has(cli, "guaranteed") &&
+	    !cli_has(cli, "ceiling"))
+		tell_following_ceiling(cli);
 	return exit;
 }
 
@@ -282,6 +297,9 @@ static enum cli_exit grant(struct cli *cli, const char *tenant)
 	    shk_value_get(shk_value_get(quota, "status"), cli_value(cli, "unit"));
 	int64_t guaranteed = stated(entry, "guaranteed", 0);
 
+	if (raise.ceiling > 0 && !cli_has(cli, "ceiling") &&
+	    !shk_str_equals(shk_value_string_at(entry, "ceiling"), "unlimited"))
+		tell_following_ceiling(cli);
 	warn_of_other_grants(status, "guaranteed", guaranteed, raise.guaranteed);
 	warn_of_other_grants(status, "ceiling", stated(entry, "ceiling", guaranteed),
 			     raise.ceiling);
@@ -327,8 +345,9 @@ const struct cli_verb cli_verb_set = {
     .arguments = "quota|budget|members|admins|subtenants|tenant TENANT ...",
     .summary = "Set a tenant's quota, budget, members, admins, subtenants or weight",
     .more = "With --for or --until, set quota creates a Grant for the difference, which expires "
-	    "automatically. Values that you do not specify are unchanged.",
-    .examples = "set quota vision --unit gpuEquivalents --guaranteed 4 --ceiling 8\n"
+	    "automatically. Values that you do not specify are unchanged, but a ceiling that is "
+	    "unset or equals the guarantee follows the guarantee.",
+    .examples = "set quota vision --unit nvidia.com/gpu/H100 --guaranteed 4 --ceiling unlimited\n"
 		"set quota vision --unit gpuEquivalents --ceiling 12 --for 8h --reason demo\n"
 		"set budget vision --gpu-hours 5000\n"
 		"set members vision --add-group vision-team\n"
