@@ -26,7 +26,7 @@ kind: Tenant
 metadata: {name: vision}
 spec:
   namespaces: [vision-train]
-  quota: {gpuEquivalents: {guaranteed: 4}}
+  quota: {gpuEquivalents: {ceiling: 4}, nvidia.com/gpu.shared: {guaranteed: 8, ceiling: unlimited}}
   budget: {gpuHours: "100", period: month}
 """
 
