@@ -31,7 +31,7 @@ static const struct wording faults[] = {
 
 static const struct wording changes[] = {
     {"MigReconfiguring", "a MIG change is under way"},
-    {"DriverUpgrading", "a driver upgrade is under way"},
+    {"DriverUpgrading", "a driver upgrade is under way, or has left a label behind"},
     {"SharingChanging", "a change of GPU sharing is under way"},
     {NULL, NULL},
 };
@@ -167,9 +167,22 @@ static const struct shk_value **find_closed(struct doctor *doctor)
 	return found;
 }
 
+/* The GPU Operator advances the label of an upgrade only on nodes that have a driver pod. */
 void doctor_check_closed(struct doctor *doctor)
 {
-	(void)find_closed(doctor);
+	const struct shk_value **node = find_closed(doctor);
+
+	while (*node &&
+	       !shk_str_equals(shk_value_string_at(*node, "status.fence"), "DriverUpgrading"))
+		node++;
+	if (*node)
+		doctor_fix(
+		    doctor,
+		    shk_arena_printf(&doctor->cli->arena,
+				     "%s. If a node has no driver pod and its GPUs work, its label "
+				     "nvidia.com/gpu-driver-upgrade-state is left over, and you "
+				     "may remove it; see docs/reference/reasons.md#driverupgrading",
+				     doctor->rule->fix));
 }
 
 void doctor_check_contradictions(struct doctor *doctor)

@@ -124,11 +124,12 @@ static const char *say_upgrade(const struct scene *scene)
 	const char *state =
 	    shk_node_label(scene->candidate->node, "nvidia.com/gpu-driver-upgrade-state");
 
-	return shk_arena_printf(scene->arena,
-				shk_str_equals(state, "upgrade-failed")
-				    ? "The upgrade of the GPU driver on %s has failed"
-				    : "The GPU driver on %s is being upgraded",
-				node_of(scene));
+	return shk_arena_printf(
+	    scene->arena,
+	    shk_str_equals(state, "upgrade-failed")
+		? "The upgrade of the GPU driver on %s has failed"
+		: "The GPU driver on %s is being upgraded, according to the node's labels",
+	    node_of(scene));
 }
 
 /* Each name once. */

@@ -12,6 +12,13 @@ static bool has_label(const struct shk_node_base *base, const char *key, const c
 	return shk_str_equals(shk_labels_get(&base->facts->labels, key), value);
 }
 
+/* On its DRA stack, the GPU Operator runs the DRA driver instead of the device plugin. */
+static bool has_plugin_label(const struct shk_node_base *base, const char *value)
+{
+	return has_label(base, DEPLOY "device-plugin", value) ||
+	       has_label(base, DEPLOY "dra-driver", value);
+}
+
 static bool serves_virtual_machines(const struct shk_node_base *base)
 {
 	return has_label(base, "nvidia.com/gpu.workload.config", "vm-passthrough") ||
@@ -51,11 +58,11 @@ static bool should_offer_gpus(const struct shk_node_base *base)
 		if (pool->capacity > 0 && (!is_for_vms || pool->name.kind == SHK_RESOURCE_IS_CARD))
 			return true;
 	}
-	if (is_for_vms || has_label(base, DEPLOY "operands", "false") ||
-	    has_label(base, DEPLOY "device-plugin", "false"))
+	if (is_for_vms || has_label(base, DEPLOY "operands", "false"))
 		return false;
-	return has_label(base, DEPLOY "device-plugin", "true") ||
-	       (shows_gpus(base) && !offers_other_names(base->facts));
+	return has_plugin_label(base, "true") ||
+	       (!has_plugin_label(base, "false") && shows_gpus(base) &&
+		!offers_other_names(base->facts));
 }
 
 const char *shk_node_fault(const struct shk_node_base *base)

@@ -2,6 +2,8 @@
 import re
 import time
 
+import pytest
+
 import shapes
 from harness import API
 from shapes import N
@@ -9,6 +11,7 @@ from test_cli import ctl
 
 GPU, MIG, DRIVER = N + "gpu", N + "mig.config.state", N + "gpu-driver-upgrade-state"
 PLUGIN, WORKLOAD = N + "gpu.deploy.device-plugin", N + "gpu.workload.config"
+DRA = N + "gpu.deploy.dra-driver"
 LABELS = shapes.gpu_labels(shapes.H100, 8)
 CLOUD = {"node.kubernetes.io/instance-type": "p5.48xlarge"}
 LEAVING = [{"key": "ToBeDeletedByClusterAutoscaler", "effect": "NoSchedule"}]
@@ -39,8 +42,11 @@ FAULTS = [
     ("DevicesGone", node("cloud", CLOUD, {})),
     ("DevicesGone", node("described", {"rack": "a"}, {GPU: 0})),
     ("DevicesGone", node("no-driver", {PLUGIN: "true"}, {N + "hostdev": 8})),
+    ("DevicesGone", node("no-slice", {DRA: "true"}, {})),
+    ("DevicesGone", node("only-dra", {DRA: "true", PLUGIN: "false"}, {})),
 ]
 INTENDED = [
+    node("no-dra", CLOUD | {DRA: "false"}, {}),
     node("cordoned", LABELS, unschedulable=True),
     node("in-repair", LABELS, {}, unschedulable=True),
     node("booting", LABELS, {}, ready="False"),
@@ -86,6 +92,15 @@ def test_each_fault_has_one_finding_and_one_series(make_daemon):
     fixes = {finding["id"]: finding["fix"] for finding in findings(daemon)}
     assert re.findall(r"nodeName=([\w-]+)", fixes["MigFailed"]) == ["n-mig", "n-mig-drained"]
     assert "upgrade-required" in fixes["DriverUpgradeFailed"]
+    assert re.search("drain the node.*Uncordon.*restart MIG Manager", fixes["MigFailed"])
+
+
+@pytest.mark.parametrize("state", ["pod-restart-required", "validation-required", "upgrade-failed", "upgrade-done"])
+def test_a_leftover_label_of_a_driver_upgrade_is_named(make_daemon, state):
+    daemon = make_daemon([INTENDED[1], node("works", LABELS | {DRIVER: state})], DOCUMENTS)
+    is_closed = daemon.admin.get(API + "/nodes/n-works").json()["status"]["state"] != "Ready"
+    assert (f"no driver pod and its GPUs work, its label {DRIVER}" in str(findings(daemon))) == is_closed == (state != "upgrade-done")
+    assert DRIVER + "-" in ctl("explain", "reason", "DriverUpgrading").out
 
 
 def test_compute_instances_are_not_blamed_on_the_device_plugin(make_daemon):
