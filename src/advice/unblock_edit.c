@@ -197,7 +197,7 @@ bool shk_unblock_edit(const struct shk_pod_index *pods, const struct shk_pod *po
 		found.text = shk_arena_printf(
 		    arena,
 		    "in the pod template of %s %s, %s. That %s all its pods, and only this pod or "
-		    "its group was checked. %s" SEE_ROLLOUTS,
+		    "its group was checked. %sSee docs/guide/jobs.md#change-a-running-workload",
 		    owner->kind, owner->name, edit->text,
 		    method == METHOD_RECREATE ? "recreates the Job and" : "can replace",
 		    has_running_pods ? "Pending pods may take the GPUs of those that stop. " : "");

@@ -5,8 +5,7 @@
 #include "shikiri/advice/unblock.h"
 #include "shikiri/core/victims.h"
 
-#define SEE_ROLLOUTS "See docs/guide/jobs.md#change-a-running-workload"
-#define MOST_LOOKS   INT64_C(200000) /* at nodes, for one pod: some 50 ms */
+#define MOST_LOOKS INT64_C(200000) /* at nodes, for one pod: some 50 ms */
 
 struct search {
 	const struct shk_plight *plight;

@@ -231,9 +231,7 @@ static const char *tell_missing_setting(const struct inquiry *q)
 		return "If members are still missing after 30 s, those that exist start together";
 	if (shk_str_equals(kind, "Deployment"))
 		return "A rolling update creates only some of the new pods before it waits for "
-		       "them. "
-		       "Set the Deployment's maxSurge: 100%, or its strategy to Recreate "
-		       "without rollingUpdate, with which Pending pods may take its GPUs";
+		       "them. See docs/guide/jobs.md#change-a-running-workload";
 	if (shk_str_equals(kind, "StatefulSet"))
 		return "By default a StatefulSet creates each pod only when the previous one runs. "
 		       "Recreate it with podManagementPolicy: Parallel. Pending pods may take "

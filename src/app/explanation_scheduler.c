@@ -96,7 +96,8 @@ void inquiry_try_scheduler(const struct inquiry *q, struct shk_explanation *out)
 
 	if (!trial.has_passed)
 		out->headline = shk_arena_printf(
-		    q->arena, "%s. Under %s, which calls shikiri, the pod would wait too (%s). %s",
+		    q->arena,
+		    "%s. Under %s, which calls shikiri, the pod would not start at once (%s). %s",
 		    out->headline, name, then.code, then.headline);
 	else if (shk_unblock_edit(ours.pods, q->pod, &edit, q->arena, &fix))
 		shk_unblockers_add(&out->unblockers, trial, fix);

@@ -427,10 +427,8 @@ void controller_order_pod(const struct batch *batch, int64_t index,
 	if (shk_str_equals(kind, "Deployment") && group && group->is_by_controller &&
 	    !is_in_first_step(batch->value, index, batch->count))
 		*creation = (struct shk_creation){
-		    1,
-		    "this would stall every update, so set maxSurge: 100% if there is room for "
-		    "the old and the new pods, or strategy.type: Recreate without rollingUpdate, "
-		    "with which Pending pods may take their GPUs"};
+		    1, "change the update strategy, which would stall every update; see "
+		       "docs/guide/jobs.md#change-a-running-workload"};
 	if (is_placed_exclusively(batch) && index % (batch->count / batch->n_units) > 0)
 		*creation = (struct shk_creation){creation->wave + 1,
 						  "remove the annotation exclusive-topology"};

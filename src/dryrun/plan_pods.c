@@ -93,9 +93,7 @@ static void report_replacement(struct planner *planner, const struct shk_workloa
 		    planner,
 		    SHK_CAVEAT_WARNING
 		    "a rolling update of %s %s/%s may stall because no new pod fits beside the "
-		    "old ones: use the Recreate strategy without rollingUpdate, which stops all "
-		    "old pods first, so Pending pods may take their GPUs; see "
-		    "docs/guide/jobs.md#change-a-running-workload",
+		    "old ones; see docs/guide/jobs.md#if-a-rollout-waits",
 		    workload->kind, workload->namespace_, workload->name);
 }
 

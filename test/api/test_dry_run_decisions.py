@@ -202,8 +202,8 @@ def test_replaced_pods_are_not_counted(predict, existing, manifest, is_replaced)
 def test_a_rolling_update_without_room_is_reported(predict, strategy, spare, stalls):
     report = predict([node(), replica(old()), *spare], {**WEB, "spec": {**WEB["spec"], "strategy": strategy}})
     assert report["verdict"] == "Fits" and ("may stall" in report["caveats"]) == stalls
-    assert ("may take their GPUs" in report["caveats"]) == stalls and "maxUnavailable" not in report["caveats"]
-    assert ("without rollingUpdate" in report["caveats"]) == stalls
+    assert ("jobs.md#if-a-rollout-waits" in report["caveats"]) == stalls
+    assert "maxUnavailable" not in report["caveats"] and "Recreate" not in report["caveats"]
 
 
 def test_stopping_the_old_pods_is_not_advised_if_no_new_pod_would_start(predict):

@@ -314,8 +314,8 @@ def rolling(surge, unavailable):
 @pytest.mark.parametrize("manifest,setting", [
     (apps("StatefulSet"), "podManagementPolicy: Parallel"),
     (apps("StatefulSet", NAMED), "podManagementPolicy: Parallel"),
-    (apps("Deployment"), "maxSurge: 100%"),
-    (rolling("34%", "33%"), "Recreate without rollingUpdate, with which Pending pods may take their GPUs"),
+    (apps("Deployment"), "would stall every update"),
+    (rolling("34%", "33%"), "every update; see docs/guide/jobs.md#change-a-running-workload"),
     (mpi_job(pod=NAMED, launcherCreationPolicy="WaitForWorkersReady"), "launcherCreationPolicy: AtStartup"),
     (job_set(role("a", 1, NAMED), role("b", 2, NAMED), startupPolicy={"startupPolicyOrder": "InOrder"}), "AnyOrder"),
     (job_set(role("a", 1, NAMED), role("b", 2, NAMED, dependsOn=[{"name": "a"}])), "dependsOn"),

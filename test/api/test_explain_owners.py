@@ -47,11 +47,11 @@ def test_an_odd_kind_reaches_no_command(town, kind):
 
 
 @pytest.mark.parametrize("quota", [None, CEILING])
-@pytest.mark.parametrize("sizes, strategy", [([4], "desired replicas minus the available ones, plus 1"), ([2, 2], ": use the Recreate")])
-def test_a_stalled_rollout_is_named(town, sizes, strategy, quota):
+@pytest.mark.parametrize("sizes", [[4], [2, 2]])
+def test_a_stalled_rollout_is_named(town, sizes, quota):
     old = [replica(running(f"old-{i}", {GPU: size}, "a")) for i, size in enumerate(sizes)]
     found = advice(town, [node()], [*old, replica(pod({GPU: 4}), revision="bbb")], quota)
-    assert "rollout of Deployment web" in found[0]["text"] and strategy in found[0]["text"]
+    assert "rollout of Deployment web" in found[0]["text"] and "jobs.md#if-a-rollout-waits" in found[0]["text"]
     assert "may take its GPUs" in found[0]["text"] and found[0]["command"] == KUBECTL + "edit deployment web"
     assert not any("old-" in one["command"] for one in found)
 

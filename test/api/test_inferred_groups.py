@@ -239,7 +239,7 @@ def test_the_quota_gate_admits_part_of_a_job_above_the_ceiling(world):
 
 @pytest.mark.parametrize("metadata,setting", [
     (owned("ReplicaSet", "chat-bbbb", "apps/v1") | {"labels": {"pod-template-hash": "bbbb"}},
-     "maxSurge: 100%, or its strategy to Recreate without rollingUpdate, with which Pending pods may take its GPUs"),
+     "before it waits for them. See docs/guide/jobs.md#change-a-running-workload"),
     (owned("StatefulSet", "ring", "apps/v1"), "podManagementPolicy: Parallel. Pending pods may take its GPUs"),
     (owned("Job", "train"), "parallelism"),
 ], ids=["Deployment", "StatefulSet", "Job"])

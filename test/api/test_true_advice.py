@@ -7,7 +7,7 @@ import shapes
 from harness import API
 from shapes import N
 from test_cli import ctl
-from test_dry_run_decisions import GPU, node, owned, pod, replica
+from test_dry_run_decisions import GPU, node, owned, pod
 from test_explain_owners import advice
 from test_second_causes import a_gpu_cordon, a_group, a_group_with_a_template, another_scheduler, plant
 from test_situations import SITUATIONS
@@ -85,13 +85,7 @@ def test_another_scheduler_is_offered_or_its_rejection_named(town, name, causes,
 
     answer = explain(town, name, ours, another_scheduler, *causes)
     assert answer["code"] == "OtherScheduler" and len(answer["unblockers"]) == (rejection is None)
-    assert rejection in answer["detail"] if rejection else "would wait" not in answer["detail"]
-
-
-def test_max_unavailable_is_not_advised_if_the_deployment_may_stop_the_wrong_pod(town):
-    old = [replica(running(f"old-{name}", {GPU: 4}, name)) for name in "ab"]
-    first = advice(town, [labelled(node(), pool="own"), node("b")], [*old, replica(pod({GPU: 4}, **PLACEMENTS[0]), revision="bbb")])[0]
-    assert "Recreate strategy, without rollingUpdate" in first["text"] and "maxUnavailable" not in first["text"]
+    assert ("would not start at once" in answer["detail"]) == bool(rejection) and (rejection or "") in answer["detail"]
 
 
 @pytest.mark.parametrize("name", ["nobody's namespace", "two tenants"])

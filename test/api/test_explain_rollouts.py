@@ -1,0 +1,76 @@
+"""explain pod tells a Deployment's stuck rollout from one that waits for a pod, and chooses no strategy."""
+import re
+
+import pytest
+
+import shapes
+from harness import API
+from test_dry_run_decisions import CEILING, GPU, node, pod, replica
+from test_explain_owners import ray, service, terminating
+from town import MINE, documents, labelled
+
+STUCK = "GPUs that its old pods hold"
+CRASHES = {"restartCount": 5, "state": {"waiting": {"reason": "CrashLoopBackOff"}}}
+
+
+def bound(name, revision, ready=True, container=None, deployment="web", ns=MINE):
+    one = replica(service(name, 1, ns=ns), deployment, revision)
+    one["status"] = {"phase": "Running", "conditions": [{"type": "Ready", "status": str(ready)}],
+                     "containerStatuses": [{"name": "main", "ready": ready, **(container or {"state": {"running": {}}})}]}
+    return one
+
+
+def roll_out(town, others, quota=None):
+    """Old replicas fill the rest of a node. Another node is free, but the new pod does not select it."""
+    old = [bound(f"old-{i}", "aaa") for i in range(4 - len(others))]
+    return town([labelled(node(), pool="own"), node("b")], documents(quota),
+                [*old, *others, replica(pod(nodeSelector={"pool": "own"}), revision="bbb")])
+
+
+@pytest.mark.parametrize("quota", [None, CEILING], ids=["full", "ceiling"])
+@pytest.mark.parametrize("others, cause", [
+    pytest.param([bound("new", "bbb", False)], "a new pod: new is not ready", id="loads"),
+    pytest.param([bound("new", "bbb", False, CRASHES)], "a new pod: new is not ready", id="crashes"),
+    pytest.param([terminating(bound("last", "aaa"))], "a pod to stop: last is terminating", id="terminates"),
+    pytest.param([terminating(bound("last", "aaa")), bound("y", "bbb", False), bound("x", "bbb", False)],
+                 "a new pod: x is not ready", id="several"),
+    pytest.param([], STUCK, id="stuck"),
+    pytest.param([bound("new", "bbb")], STUCK, id="stuck halfway"),
+    pytest.param([bound("broken", "aaa", False)], STUCK, id="an unready old pod"),
+    pytest.param([bound("new", "bbb", False, deployment="api")], STUCK, id="another Deployment"),
+    pytest.param([bound("new", "bbb", False, ns="nlp")], STUCK, id="another namespace")])
+def test_the_cause_is_named(town, others, cause, quota):
+    here = roll_out(town, others, quota)
+    here.add(shapes.pod("unrelated", {GPU: 1}, nodeSelector={"pool": "own"}))
+    told = here.explain("p")
+    assert told["headline"] == f"The rollout of Deployment web waits for {cause}"
+    assert "docs/guide/jobs.md#if-a-rollout-waits" in told["detail"] and not re.search("maxUnavailable|Recreate", str(told))
+    assert any(fix["kind"] not in ("waitFor", "grant") for fix in told["unblockers"]) == (cause == STUCK)
+    assert [row["name"] for row in here.daemon.admin.get(API + "/waiting").json()["items"] if row["headline"] == told["headline"]] == ["p"]
+
+
+def test_the_wait_for_a_terminating_pod_is_offered(town):
+    only, = roll_out(town, [terminating(bound("last", "aaa"))]).explain("p")["unblockers"]
+    assert only["command"].endswith("pod/last")
+
+
+def test_a_pod_that_is_stuck_in_terminating_is_reported(town):
+    last = bound("last", "aaa")
+    last["metadata"]["deletionTimestamp"] = "2020-01-01T00:00:00Z"
+    only, = roll_out(town, [last]).explain("p")["unblockers"]
+    assert "last is stuck in Terminating" in only["text"]
+
+
+def test_more_quota_is_offered_while_a_pod_loads(town):
+    pods = [*(bound(f"old-{i}", "aaa") for i in range(3)), bound("new", "bbb", False), replica(pod(), revision="bbb")]
+    assert [fix["kind"] for fix in town([shapes.cards("a")], documents(CEILING), pods).explain("p")["unblockers"]] == ["grant"]
+
+
+def test_a_deployment_that_only_scales_up_keeps_its_fixes(town):
+    told = roll_out(town, [bound(f"new-{i}", "bbb", False) for i in range(4)]).explain("p")
+    assert "rollout" not in told["headline"] and "nodeSelector" in told["unblockers"][0]["text"]
+
+
+def test_a_ray_service_needs_all_its_new_pods(town):
+    pods = [ray(service("old", 3), "aaa"), ray(bound("new", "bbb", False), "bbb"), ray(pod(), "bbb")]
+    assert town([node()], documents(), pods).explain("p")["headline"].endswith(STUCK)
