@@ -2,7 +2,6 @@
 
 #include <string.h>
 
-#include "shikiri/advice/unblock.h"
 #include "shikiri/base/names.h"
 
 /* KubeRay names the clusters of a RayService NAME-xxxxx, or formerly NAME-raycluster-xxxxx. */
@@ -54,34 +53,4 @@ bool shk_pod_is_predecessor(const struct shk_pod *old, const struct shk_pod *pod
 	return a.id && b.id && strcmp(a.id, b.id) != 0 &&
 	       strcmp(a.workload.kind, b.workload.kind) == 0 && strcmp(a.part, b.part) == 0 &&
 	       strcmp(a.workload.name, b.workload.name) == 0;
-}
-
-/* An unready pod comes first, because it may be crashing. The name keeps the message constant. */
-static bool is_named_before(const struct shk_pod *a, const struct shk_pod *b)
-{
-	return a->deleting != b->deleting ? b->deleting : strcmp(a->name, b->name) < 0;
-}
-
-const struct shk_pod *shk_rollout_awaited_pod(const struct shk_pod_index *pods,
-					      const struct shk_pod *pod, struct shk_arena *arena)
-{
-	const struct shk_revision revision = shk_pod_revision(pod, arena);
-	const struct shk_pod *found = NULL;
-
-	if (!shk_str_equals(revision.workload.kind, "Deployment"))
-		return NULL;
-	for (size_t i = 0; i < pods->view->n_nodes; i++) {
-		for (size_t k = 0; k < pods->by_node[i].n; k++) {
-			const struct shk_pod *other = pods->by_node[i].items[k];
-
-			if (!shk_unblock_is_sibling(pod, other) ||
-			    (found && is_named_before(found, other)))
-				continue;
-			if (other->deleting ||
-			    (other->is_unready &&
-			     shk_str_equals(shk_pod_revision(other, arena).id, revision.id)))
-				found = other;
-		}
-	}
-	return found;
 }

@@ -197,7 +197,7 @@ bool shk_unblock_edit(const struct shk_pod_index *pods, const struct shk_pod *po
 		found.text = shk_arena_printf(
 		    arena,
 		    "in the pod template of %s %s, %s. That %s all its pods, and only this pod or "
-		    "its group was checked. %sSee docs/guide/jobs.md#change-a-running-workload",
+		    "its group was checked. %s" SEE_ROLLOUTS,
 		    owner->kind, owner->name, edit->text,
 		    method == METHOD_RECREATE ? "recreates the Job and" : "can replace",
 		    has_running_pods ? "Pending pods may take the GPUs of those that stop. " : "");
@@ -235,7 +235,8 @@ void search_edit(struct search *search, struct shk_trial trial, const struct shk
 {
 	struct shk_unblocker found;
 
-	if (trial.has_passed && shk_unblock_edit(search->plight->pods, search->plight->claim->pod,
-						 edit, search->arena, &found))
+	if (trial.has_passed && !search->is_rolling_out &&
+	    shk_unblock_edit(search->plight->pods, search->plight->claim->pod, edit, search->arena,
+			     &found))
 		shk_unblockers_add(search->found, trial, found);
 }

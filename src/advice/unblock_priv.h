@@ -5,7 +5,8 @@
 #include "shikiri/advice/unblock.h"
 #include "shikiri/core/victims.h"
 
-#define MOST_LOOKS INT64_C(200000) /* at nodes, for one pod: some 50 ms */
+#define SEE_ROLLOUTS "See docs/guide/jobs.md#change-a-running-workload"
+#define MOST_LOOKS   INT64_C(200000) /* at nodes, for one pod: some 50 ms */
 
 struct search {
 	const struct shk_plight *plight;
@@ -18,6 +19,7 @@ struct search {
 	bool
 	    stops_services; /* the pods that leave may include those that never end by themselves */
 	bool has_sparse_pool; /* One of the fixes frees a shared pool. */
+	bool is_rolling_out;  /* The pod's rollout is not stuck, so no fix may stop an old pod. */
 };
 
 /* Decides anew; question and view are the changed ones. Only nodes that also pass kube-scheduler's

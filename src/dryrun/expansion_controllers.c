@@ -426,9 +426,9 @@ void controller_order_pod(const struct batch *batch, int64_t index,
 	/* Each ReplicaSet is a group of its own, unless a label names the group. */
 	if (shk_str_equals(kind, "Deployment") && group && group->is_by_controller &&
 	    !is_in_first_step(batch->value, index, batch->count))
-		*creation = (struct shk_creation){
-		    1, "change the update strategy, which would stall every update; see "
-		       "docs/guide/jobs.md#change-a-running-workload"};
+		*creation =
+		    (struct shk_creation){1, "its strategy would stall every update; see "
+					     "docs/guide/jobs.md#change-a-running-workload"};
 	if (is_placed_exclusively(batch) && index % (batch->count / batch->n_units) > 0)
 		*creation = (struct shk_creation){creation->wave + 1,
 						  "remove the annotation exclusive-topology"};

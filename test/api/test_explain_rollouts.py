@@ -20,11 +20,11 @@ def bound(name, revision, ready=True, container=None, deployment="web", ns=MINE)
     return one
 
 
-def roll_out(town, others, quota=None):
+def roll_out(town, others, quota=None, **spec):
     """Old replicas fill the rest of a node. Another node is free, but the new pod does not select it."""
-    old = [bound(f"old-{i}", "aaa") for i in range(4 - len(others))]
+    old = [bound(f"old-{i}", "aaa") for i in range(4 - sum(one["spec"]["nodeName"] == "a" for one in others))]
     return town([labelled(node(), pool="own"), node("b")], documents(quota),
-                [*old, *others, replica(pod(nodeSelector={"pool": "own"}), revision="bbb")])
+                [*old, *others, replica(pod(nodeSelector={"pool": "own"}, **spec), revision="bbb")])
 
 
 @pytest.mark.parametrize("quota", [None, CEILING], ids=["full", "ceiling"])
@@ -34,6 +34,7 @@ def roll_out(town, others, quota=None):
     pytest.param([terminating(bound("last", "aaa"))], "a pod to stop: last is terminating", id="terminates"),
     pytest.param([terminating(bound("last", "aaa")), bound("y", "bbb", False), bound("x", "bbb", False)],
                  "a new pod: x is not ready", id="several"),
+    pytest.param([bound("new", "bbb", False), service("other", 1)], "a new pod: new is not ready", id="beside a service"),
     pytest.param([], STUCK, id="stuck"),
     pytest.param([bound("new", "bbb")], STUCK, id="stuck halfway"),
     pytest.param([bound("broken", "aaa", False)], STUCK, id="an unready old pod"),
@@ -54,11 +55,33 @@ def test_the_wait_for_a_terminating_pod_is_offered(town):
     assert only["command"].endswith("pod/last")
 
 
-def test_a_pod_that_is_stuck_in_terminating_is_reported(town):
+@pytest.mark.parametrize("on, cause, fix", [("a", "last is terminating", "last is stuck in Terminating"), ("b", STUCK, "needs more room")])
+def test_a_pod_that_is_stuck_in_terminating_counts_only_if_it_is_in_the_way(town, on, cause, fix):
     last = bound("last", "aaa")
-    last["metadata"]["deletionTimestamp"] = "2020-01-01T00:00:00Z"
-    only, = roll_out(town, [last]).explain("p")["unblockers"]
-    assert "last is stuck in Terminating" in only["text"]
+    last["metadata"]["deletionTimestamp"], last["spec"]["nodeName"] = "2020-01-01T00:00:00Z", on
+    told = roll_out(town, [last]).explain("p")
+    assert told["headline"].endswith(cause) and fix in told["unblockers"][0]["text"]
+
+
+def test_a_crash_is_named_although_the_old_pods_are_on_other_nodes(town):
+    old = bound("old", "aaa")
+    old["spec"]["nodeName"] = "b"
+    told = roll_out(town, [old, *(bound(f"new-{i}", "bbb", False, CRASHES) for i in range(4))]).explain("p")
+    assert told["headline"].endswith("new-0 is not ready") and told["unblockers"] == []
+
+
+def test_a_refusal_that_no_wait_cures_is_not_blamed_on_the_rollout(town):
+    told = roll_out(town, [bound("new", "bbb", False)], terminationGracePeriodSeconds=9999).explain("p")
+    assert "rollout" not in told["headline"]
+
+
+@pytest.mark.parametrize("deployment", ["web", "api"])
+def test_only_a_pod_of_another_workload_is_offered_as_a_victim(town, deployment):
+    """The victim was created after the Pending pod, as when an old pod is replaced."""
+    victim = bound("victim", "aaa", deployment=deployment)
+    victim["metadata"]["creationTimestamp"], victim["spec"]["priority"] = "2026-01-01T00:00:00Z", -1
+    told = roll_out(town, [victim, bound("new", "bbb", False)]).explain("p")
+    assert ("victim/eviction" in str(told["unblockers"])) == (deployment == "api")
 
 
 def test_more_quota_is_offered_while_a_pod_loads(town):

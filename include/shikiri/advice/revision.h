@@ -4,7 +4,6 @@
 
 #include "shikiri/base/arena.h"
 #include "shikiri/core/model.h"
-#include "shikiri/core/pod_index.h"
 
 #define SHK_ROLLOUT_GUIDE "docs/guide/jobs.md#if-a-rollout-waits"
 
@@ -19,9 +18,5 @@ struct shk_revision shk_pod_revision(const struct shk_pod *pod, struct shk_arena
 /* Whether old is of an earlier revision of the pod's workload, and is not terminating. */
 bool shk_pod_is_predecessor(const struct shk_pod *old, const struct shk_pod *pod,
 			    struct shk_arena *arena);
-/* Returns a bound pod of the same Deployment that is unready and of the pod's revision, or else
- * one that is terminating, or else NULL. While there is one, the rollout is not stuck. */
-const struct shk_pod *shk_rollout_awaited_pod(const struct shk_pod_index *pods,
-					      const struct shk_pod *pod, struct shk_arena *arena);
 
 #endif
