@@ -29,9 +29,9 @@ def claiming(daemon, count):
 @pytest.mark.parametrize("more, unit, advised", [
     ([], f"{GPU}/H100", "gpuEquivalents/H100"), ([], GPU, "gpuEquivalents"), ([], f"{GPU}/A100", None),
     ([], "nvidia.com/mig-1g.10gb", None), (SLICED, "nvidia.com/mig-1g.10gb", None),
-    (SLICED, f"{GPU}/H100", None), ([*SLICED, shapes.cards("plugin")], f"{GPU}/H100", None),
+    (SLICED, f"{GPU}/H100", None),
     ([shapes.time_sliced("other", product="NVIDIA-L4")], f"{GPU}/H100", "gpuEquivalents/H100"),
-    ([shapes.cards("plugin")], f"{GPU}/H100", "gpuEquivalents/H100"),
+    ([shapes.cards("plugin")], f"{GPU}/H100", None),
     ([shapes.cards("plugin", 8, shapes.A100)], f"{GPU}/A100", None),
 ])
 def test_the_warning_names_the_unit_that_works(make_daemon, more, unit, advised):

@@ -63,6 +63,10 @@ CASES = {
     "a DeviceClass without a resource name": (
         [*SLICED, *claiming("slice", "n1", "s", MIG)],
         [], red({MODEL: 1, SLICE: 1}), [CLASS + MIG, CLASS + shapes.DRIVER, CHARGING], [], {CLASS + shapes.DRIVER: 1, CLASS + MIG: 1}),
+    "the device plugin beside DRA": (
+        [*SLICED, shapes.cards("n0"), *pods("n0", 2)],
+        [], red({CLASS + shapes.DRIVER: 1, MODEL: 2}), ["another DeviceClass", CHARGING],
+        [node_pool("0", [])], {CLASS + shapes.DRIVER: 1, "gpuEquivalents@pool-0": 2}),
     "slices in two DeviceClasses": (
         [*SLICED, shapes.device_class("small", SLICE, "mig"), *claiming("slice", "n1", "s", "small")],
         [], red({CLASS + shapes.DRIVER: 1, SLICE: 1}), ["another DeviceClass", CHARGING],

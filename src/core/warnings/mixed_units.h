@@ -26,8 +26,4 @@ const char *shk_narrower_units(const struct shk_inventory *inventory,
 			       const struct shk_tenant *tenant, const char *unit,
 			       struct shk_arena *arena);
 
-/* Returns whether the unit counts no slice or replica that the tenant may use. */
-bool shk_unit_has_only_whole_gpus(const struct shk_inventory *inventory,
-				  const struct shk_tenant *tenant, const char *unit);
-
 #endif
