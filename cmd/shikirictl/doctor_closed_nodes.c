@@ -167,13 +167,19 @@ static const struct shk_value **find_closed(struct doctor *doctor)
 	return found;
 }
 
+static bool has_upgrade_label(const struct shk_value *node)
+{
+	return shk_str_equals(shk_value_string_at(node, "status.fence"), "DriverUpgrading") &&
+	       shk_value_get(shk_value_path(node, "metadata.labels"),
+			     "nvidia.com/gpu-driver-upgrade-state");
+}
+
 /* The GPU Operator advances the label of an upgrade only on nodes that have a driver pod. */
 void doctor_check_closed(struct doctor *doctor)
 {
 	const struct shk_value **node = find_closed(doctor);
 
-	while (*node &&
-	       !shk_str_equals(shk_value_string_at(*node, "status.fence"), "DriverUpgrading"))
+	while (*node && !has_upgrade_label(*node))
 		node++;
 	if (*node)
 		doctor_fix(

@@ -38,12 +38,9 @@ static const char *const amounts[] = {"guaranteed", "ceiling", "lendable"};
 
 #define N_AMOUNTS (sizeof amounts / sizeof amounts[0])
 
-static void tell_following_ceiling(const struct cli *cli)
-{
-	cli_say("note: the ceiling follows the guarantee, so it is %s too; to let the tenant "
-		"borrow, set a higher --ceiling",
-		cli_value(cli, "guaranteed"));
-}
+#define CEILING_FOLLOWS                                                                            \
+	"note: the ceiling follows the guarantee; to let the tenant borrow, set a higher "         \
+	"--ceiling"
 
 /* --- from now on ---------------------------------------------------------------------------- */
 
@@ -88,7 +85,7 @@ static enum cli_exit set_quota(struct cli *cli, const char *tenant)
 	entry = shk_value_get(shk_value_get(answer, "spec"), cli_value(cli, "unit"));
 	if (entry && !shk_value_get(entry, "ceiling") && cli_has(cli, "guaranteed") &&
 	    !cli_has(cli, "ceiling"))
-		tell_following_ceiling(cli);
+		cli_say(CEILING_FOLLOWS);
 	return exit;
 }
 
@@ -299,7 +296,7 @@ static enum cli_exit grant(struct cli *cli, const char *tenant)
 
 	if (raise.ceiling > 0 && !cli_has(cli, "ceiling") &&
 	    !shk_str_equals(shk_value_string_at(entry, "ceiling"), "unlimited"))
-		tell_following_ceiling(cli);
+		cli_say(CEILING_FOLLOWS);
 	warn_of_other_grants(status, "guaranteed", guaranteed, raise.guaranteed);
 	warn_of_other_grants(status, "ceiling", stated(entry, "ceiling", guaranteed),
 			     raise.ceiling);

@@ -92,12 +92,14 @@ def test_each_fault_has_one_finding_and_one_series(make_daemon):
     fixes = {finding["id"]: finding["fix"] for finding in findings(daemon)}
     assert re.findall(r"nodeName=([\w-]+)", fixes["MigFailed"]) == ["n-mig", "n-mig-drained"]
     assert "upgrade-required" in fixes["DriverUpgradeFailed"]
-    assert re.search("drain the node.*Uncordon.*restart MIG Manager", fixes["MigFailed"])
+    assert re.search("drain the node.*restart MIG Manager.*uncordon", fixes["MigFailed"])
 
 
 @pytest.mark.parametrize("state", ["pod-restart-required", "validation-required", "upgrade-failed", "upgrade-done"])
 def test_a_leftover_label_of_a_driver_upgrade_is_named(make_daemon, state):
-    daemon = make_daemon([INTENDED[1], node("works", LABELS | {DRIVER: state})], DOCUMENTS)
+    daemon = make_daemon([node("paused", LABELS | {PLUGIN: "paused-for-driver-upgrade"}),
+                          node("cordoned", LABELS | {DRIVER: "upgrade-done"}, unschedulable=True),
+                          node("works", LABELS | {DRIVER: state})], DOCUMENTS)
     is_closed = daemon.admin.get(API + "/nodes/n-works").json()["status"]["state"] != "Ready"
     assert (f"no driver pod and its GPUs work, its label {DRIVER}" in str(findings(daemon))) == is_closed == (state != "upgrade-done")
     assert DRIVER + "-" in ctl("explain", "reason", "DriverUpgrading").out
