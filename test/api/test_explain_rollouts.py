@@ -6,7 +6,7 @@ import pytest
 import shapes
 from harness import API
 from test_dry_run_decisions import CEILING, GPU, node, pod, replica
-from test_explain_owners import ray, service, terminating
+from test_explain_owners import argo, ray, service, terminating
 from town import MINE, documents, labelled
 
 STUCK = "GPUs that its old pods hold"
@@ -75,13 +75,13 @@ def test_a_refusal_that_no_wait_cures_is_not_blamed_on_the_rollout(town):
     assert "rollout" not in told["headline"]
 
 
-@pytest.mark.parametrize("deployment", ["web", "api"])
-def test_only_a_pod_of_another_workload_is_offered_as_a_victim(town, deployment):
+@pytest.mark.parametrize("deployment, is_stuck, is_offered", [("web", False, False), ("web", True, True), ("api", False, True)])
+def test_an_old_pod_is_a_victim_only_in_a_stuck_rollout(town, deployment, is_stuck, is_offered):
     """The victim was created after the Pending pod, as when an old pod is replaced."""
     victim = bound("victim", "aaa", deployment=deployment)
-    victim["metadata"]["creationTimestamp"], victim["spec"]["priority"] = "2026-01-01T00:00:00Z", -1
-    told = roll_out(town, [victim, bound("new", "bbb", False)]).explain("p")
-    assert ("victim/eviction" in str(told["unblockers"])) == (deployment == "api")
+    victim["metadata"]["creationTimestamp"], victim["spec"]["priority"] = "2100-01-01T00:00:00Z", -1
+    told = roll_out(town, [victim, bound("new", "bbb", is_stuck)]).explain("p")
+    assert ("victim/eviction" in str(told["unblockers"])) == is_offered
 
 
 def test_more_quota_is_offered_while_a_pod_loads(town):
@@ -94,6 +94,7 @@ def test_a_deployment_that_only_scales_up_keeps_its_fixes(town):
     assert "rollout" not in told["headline"] and "nodeSelector" in told["unblockers"][0]["text"]
 
 
-def test_a_ray_service_needs_all_its_new_pods(town):
-    pods = [ray(service("old", 3), "aaa"), ray(bound("new", "bbb", False), "bbb"), ray(pod(), "bbb")]
+@pytest.mark.parametrize("make", [ray, argo])
+def test_another_kind_may_need_all_its_new_pods(town, make):
+    pods = [make(service("old", 3), "aaa"), make(bound("new", "bbb", False), "bbb"), make(pod(), "bbb")]
     assert town([node()], documents(), pods).explain("p")["headline"].endswith(STUCK)
