@@ -57,9 +57,28 @@ def test_examples_of_the_reference():
     said = {}
     for one in SITUATIONS.values():
         said.setdefault(one.code, []).append(bare(one.says))
+    del said["NotAsked"], said["OtherScheduler"]  # The next test checks these on a live cluster.
     for code, example in sections():
         is_of_bind = example.startswith(code + ": ")
         assert is_of_bind or bare(example) in said.get(code, [bare(example)])
+
+
+def test_a_live_cluster_names_the_scheduler_as_the_reference_does(world):
+    def await_example(name, code):
+        def read():
+            answer = daemon.admin.get(f"{API}/pods/{MINE}/{name}/explanation").json()
+            text = ": ".join(filter(None, (answer.get("headline"), answer.get("detail"))))
+            return re.sub(r" on [\w-]+", " on gpu-01", text, count=1)
+
+        eventually(lambda: read().startswith(dict(sections())[code]), read)
+
+    pod = world.pod("p", schedulerName="default-scheduler")
+    daemon = world.daemon().start()
+    await_example("p", "NotAsked")
+    assert daemon.passes(pod)
+    await_example("p", "Fits")
+    world.pod("other", schedulerName="gpu")
+    await_example("other", "OtherScheduler")
 
 
 def test_every_reason_is_planted():
@@ -101,7 +120,7 @@ def test_places(town):
     assert here.ask("p") == ["n1"]
     answer = here.explain("p")
     assert (answer["code"], answer["unblockers"]) == ("Fits", [])
-    assert answer["headline"] == ("The pod fits on n1 now and is waiting for default-scheduler to retry it")
+    assert answer["headline"] == "The pod fits on n1 now, but no scheduler runs in this simulation"
     bound = here.daemon.extender.post("/scheduler/v1/bind", shapes.binding(pod, "n1"))
     assert bound.json()["Error"] == ""
     answer = here.explain("p")
