@@ -9,6 +9,24 @@
 #include "table.h"
 #include "verbs.h"
 
+/* Only a simulation has this route. GET /doors says so too, but a tenant may not read it. */
+static bool is_simulation(struct cli *cli)
+{
+	const struct shk_value *api = NULL;
+
+	return cli_get(cli, "/openapi.json", &api) == CLI_OK &&
+	       shk_value_get(shk_value_get(api, "paths"), CLI_API "/emulate/pods");
+}
+
+static bool uses_kubectl(struct cli *cli, const struct shk_value *help)
+{
+	for (size_t i = 0; i < shk_value_size(help); i++) {
+		if (strstr(cli_scalar_at(cli, shk_value_at(help, i), "command"), "kubectl "))
+			return true;
+	}
+	return false;
+}
+
 static void print_help(struct cli *cli, const struct shk_value *help)
 {
 	if (shk_value_size(help) == 0)
@@ -16,6 +34,11 @@ static void print_help(struct cli *cli, const struct shk_value *help)
 	cli_note_context(cli);
 	shk_buf_puts(&cli->out,
 		     "\n" CLI_BOLD "What would help" CLI_PLAIN " (checked by simulation)\n");
+	if (uses_kubectl(cli, help) && is_simulation(cli))
+		cli_wrap(cli,
+			 "This cluster is simulated, but kubectl commands would act on your real "
+			 "cluster.",
+			 2, cli->columns);
 	for (size_t i = 0; i < shk_value_size(help); i++) {
 		const struct shk_value *one = shk_value_at(help, i);
 

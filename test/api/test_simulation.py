@@ -1,0 +1,23 @@
+"""A simulation says that it is one, and a live cluster does not."""
+import shapes
+from harness import API
+from live import GPU, eventually
+from test_cli import ctl
+from town import MINE, documents
+
+CAUTION = "kubectl commands would act on your real cluster"
+
+
+def test_explain_cautions_before_it_prints_kubectl(make_daemon):
+    daemon = make_daemon([shapes.cards("n1", 2), shapes.pod("large", {GPU: 3}), shapes.pod("small", {GPU: 1})], documents())
+    large, small = (ctl("explain", "pod", f"{MINE}/{name}", server=daemon.admin.url) for name in ("large", "small"))
+    assert "kubectl -n" in large.out.partition(CAUTION)[2] and not large.err, large
+    assert small.status == 0 and "kubectl" not in small.out, small
+
+
+def test_explain_has_no_caution_on_a_live_cluster(world):
+    daemon = world.start()
+    world.aside("p")
+    eventually(lambda: daemon.admin.get(f"{API}/pods/{MINE}/p/explanation").status == 200, "the pod is known")
+    said = ctl("explain", "pod", f"{MINE}/p", server=daemon.admin.url)
+    assert "kubectl -n" in said.out and CAUTION not in said.out and not said.err, said
