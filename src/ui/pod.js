@@ -4,7 +4,7 @@ import { activityText, useSamples } from "./activity.js";
 import { h } from "./dom.js";
 import { command, known, nodeLink, queueNotes, tenantLink } from "./parts.js";
 import { scoring } from "./scoring.js";
-import { use } from "./store.js";
+import { isSimulation, use } from "./store.js";
 import { amount, code, count, moment, precise, resource, sentence, since, unit, wall } from "./words.js";
 
 export const title = "Pod";
@@ -17,6 +17,9 @@ const unblocker = (help, i) =>
 const helpful = (unblockers) =>
   unblockers.length > 0 && h("section", {}, h("h2", {}, "What would help"),
     h("p", { class: "quiet" }, "In simulation, each of these changes alone lets the pod pass."),
+    unblockers.some((help) => help.command?.includes("kubectl ")) && isSimulation() &&
+      h("p", {},
+        h("strong", {}, "This cluster is simulated, but kubectl commands would act on your real cluster.")),
     h("ol", { class: "unblockers" }, unblockers.map(unblocker)));
 
 const timeline = (events) =>

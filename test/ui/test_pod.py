@@ -29,6 +29,16 @@ def test_what_would_help_can_be_copied(window, example, pod):
         assert page.evaluate("navigator.clipboard.readText()") == help["command"] and "kubectl" in words
 
 
+def test_only_a_simulation_cautions_against_kubectl(world, window, example):
+    caution = "kubectl commands would act on your real cluster"
+    expect(window(example, "pod/vision-lab/render-hq").get_by_text(caution)).to_be_visible()
+    world.aside("p")
+    page = window(world.start(), "pod/vision-train/p")
+    expect(page.get_by_text("Live", exact=True)).to_be_visible()
+    expect(page.get_by_text("kubectl -n")).to_be_visible()
+    expect(page.get_by_text(caution)).to_have_count(0)
+
+
 def test_a_placed_pod(window, example):
     pod = next(pod for pod in told(example, "/allocations?tenant=language") if pod["quotaClass"] == "borrowed")
     page = window(example, f"pod/{pod['namespace']}/{pod['name']}")

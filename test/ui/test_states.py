@@ -42,7 +42,7 @@ def later(browser):
 def test_a_lost_connection_is_said_and_comes_back(later, serve):
     first = serve("gpu-before")
     page = later.show(first.admin.url, "cards")
-    expect(page.get_by_text("Live", exact=True)).to_be_visible()
+    expect(page.get_by_text("Simulation", exact=True)).to_be_visible()
     expect(page.get_by_role("button", name="gpu-before")).to_be_visible()
     first.stop()
     lost = page.get_by_text(re.compile(r"^Disconnected: updated \d+ s ago$"))
@@ -53,7 +53,7 @@ def test_a_lost_connection_is_said_and_comes_back(later, serve):
     expect(page.get_by_text("Disconnected: updated 3 min ago")).to_be_visible()
     serve("gpu-after")
     expect(page.get_by_role("button", name="gpu-after")).to_be_visible()
-    expect(page.get_by_text("Live", exact=True)).to_be_visible()
+    expect(page.get_by_text("Simulation", exact=True)).to_be_visible()
     expect(lost).to_have_count(0)
 
 
