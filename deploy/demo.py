@@ -182,10 +182,11 @@ def show_outcome(decision):
     print(f"    {paint('good', f'{YES} bound to {decision.node}')}{choice}")
 
 
-def show_refusals(decision):
-    groups = {}
+def show_refusals(decision: Decision, shown_codes: set) -> None:
+    groups: dict = {}
     for node, text in sorted(decision.refusals.items()):
-        groups.setdefault(text, []).append(node)
+        if decision.code_on(node) not in shown_codes:
+            groups.setdefault(text, []).append(node)
     for text, nodes in sorted(groups.items(), key=lambda g: (len(g[1]), g[0])):
         code, _, sentence = text.partition(": ")
         names = ", ".join(nodes[:NAMES]) + (f" and {len(nodes) - NAMES} more"
@@ -228,8 +229,25 @@ class Control:
     def show(self, *args):
         self._run("--color", "always" if paint.wanted else "never", *args)
 
+    def read(self, *args: str) -> str:
+        color = "always" if paint.wanted else "never"
+        return self._run("--color", color, *args, stdout=subprocess.PIPE).stdout.decode()
+
     def ask(self, *args):
         return json.loads(self._run("-o", "json", *args, stdout=subprocess.PIPE).stdout)
+
+
+def read_quota(control: Control) -> list:
+    """Returns the lines of the quota table. The units lose their prefix, so that the lines fit into WIDTH."""
+    prefix, reset = "nvidia.com/", "\033[0m"
+    # The header's style must end on its own line, because the next one may be left out.
+    lines = control.read("get", "quotas").replace(f"\n{reset}", f"{reset}\n").splitlines()
+    return [line.replace(prefix if prefix in line else " " * len(prefix), "", 1) for line in lines]
+
+
+def show_changed_rows(before: list, after: list) -> None:
+    old = [line.split() for line in before]
+    print(after[0], *(line for line in after[1:] if line.split() not in old), sep="\n")
 
 
 def call_admin(control: Control, path: str, body: dict = None) -> dict:
@@ -323,22 +341,25 @@ def play(args):
     print()
     control.show("get", "nodes")
     headline("Quota before")
-    control.show("get", "quotas")
-    headline("Scheduling ten pods")
+    quota = read_quota(control)
+    print(*quota, sep="\n")
+    headline("Scheduling ten pods (each reason to reject a node is shown only once)")
+    shown_codes = set()
     faults = []
     for number, pod in enumerate(cluster.pending, 1):
         show_request(number, pod, tenant_of(control, pod["metadata"]["namespace"]))
         decision = decide(extender, cluster, pod)
         show_selection(decision, cluster)
         show_outcome(decision)
-        show_refusals(decision)
+        show_refusals(decision, shown_codes)
+        shown_codes.update(map(decision.code_on, decision.refusals))
         expected = announced.get(key_of(pod), {"because": ""})
         fault = judge(decision, expected) if "pod" in expected else "missing from expected.json"
         tell_why(expected["because"], fault)
         if fault:
             faults.append(f"{key_of(pod)}: {fault}")
-    headline("Quota after")
-    control.show("get", "quotas")
+    headline("Quota that changed")
+    show_changed_rows(quota, read_quota(control))
     headline("GPU map")
     control.show("map")
     faults += check_books(control, plan)

@@ -7,7 +7,7 @@ import subprocess
 import sys
 
 import harness
-from test_cli import CTL, EXAMPLE, SNAPSHOT, TENANTS, example_daemon
+from test_cli import CTL, EXAMPLE, SNAPSHOT, TENANTS, ctl, example_daemon
 
 DEMO = harness.ROOT / "deploy" / "demo.py"
 
@@ -58,7 +58,26 @@ def test_demo_decides_as_announced(tmp_path):
     assert "Its reservation has 2 of 3 GPUs so far, on gpu-h200-02" in out
     assert "Group eval has 2 of 3 members" in out
     assert max(len(line) for line in out.splitlines()) <= 100
+    assert len(out.splitlines()) <= 175
+    assert all(f"{row['code']}: " in out for row in json.loads((EXAMPLE / "expected.json").read_text())["pods"] if "code" in row)
     daemon.stop()
+
+
+def test_demo_repeats_only_the_quota_rows_that_changed(tmp_path):
+    def read_quota():
+        rows = ctl("get", "quotas", "-o", "csv", server=daemon.admin.url).rows()
+        return {(row["TENANT"], row["UNIT"].removeprefix("nvidia.com/"), row["USED"]) for row in rows}
+
+    plan = json.loads((EXAMPLE / "expected.json").read_text())
+    plan["queue"]["pods"] = []
+    (tmp_path / "expected.json").write_text(json.dumps(plan))
+    daemon = example_daemon(tmp_path)
+    before = read_quota()
+    _, out, _ = play(daemon, tmp_path / "expected.json")
+    after = read_quota()
+    daemon.stop()
+    tables = re.findall(r"^TENANT .*\n((?:.+\n)+)", out, re.M)
+    assert [{tuple(line.split()[:3]) for line in table.splitlines()} for table in tables] == [before, after - before]
 
 
 def test_demo_fails_when_something_is_other_than_announced(tmp_path):
