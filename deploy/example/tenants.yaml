@@ -1,5 +1,6 @@
 # Tidewater Robotics: two trust domains, three tenants, three priority bands.
 # README.md beside this file tells the story.
+# Each guarantee names one kind of device, and replicas are guaranteed in whole nodes.
 apiVersion: shikiri.dev/v1
 kind: TrustDomain
 metadata:
@@ -24,9 +25,16 @@ spec:
   namespaces: [vision-train, vision-lab]
   maxPriority: 100000
   quota:
-    gpuEquivalents: {guaranteed: "14", ceiling: "20", lendable: "4"}
-    memoryGiB: {ceiling: "1600"}
-    costPerHour: {ceiling: "80"}
+    gpuEquivalents: {ceiling: 28}
+    memoryGiB: {ceiling: 2400}
+    costPerHour: {ceiling: 100}
+    nvidia.com/gpu/H200: {guaranteed: 7, lendable: 4, ceiling: unlimited}
+    nvidia.com/gpu/H100/1g.10gb: {guaranteed: 7, ceiling: unlimited}
+    nvidia.com/gpu/RTX-4090: {guaranteed: 16, ceiling: unlimited}
+    nvidia.com/gpu.shared: {guaranteed: 16, ceiling: unlimited}
+    nvidia.com/mig-1g.10gb: {guaranteed: 12, ceiling: unlimited}
+    nvidia.com/mig-2g.20gb: {guaranteed: 4, ceiling: unlimited}
+    nvidia.com/mig-3g.40gb: {guaranteed: 8, ceiling: unlimited}
 ---
 apiVersion: shikiri.dev/v1
 kind: Tenant
@@ -38,9 +46,13 @@ spec:
   namespaces: [language-train, language-lab]
   maxPriority: 100000
   quota:
-    gpuEquivalents: {guaranteed: "10", ceiling: "16", lendable: "2"}
-    memoryGiB: {ceiling: "1600"}
-    costPerHour: {ceiling: "70"}
+    gpuEquivalents: {ceiling: 16}
+    memoryGiB: {ceiling: 1600}
+    costPerHour: {ceiling: 70}
+    nvidia.com/gpu/H200: {guaranteed: 6, lendable: 2, ceiling: unlimited}
+    nvidia.com/gpu.shared: {guaranteed: 32, ceiling: unlimited}
+    nvidia.com/mig-1g.10gb: {guaranteed: 7, ceiling: unlimited}
+    nvidia.com/mig-3g.40gb: {guaranteed: 1, ceiling: unlimited}
 ---
 apiVersion: shikiri.dev/v1
 kind: Tenant
@@ -49,14 +61,16 @@ metadata:
 spec:
   displayName: Hosting (customers' own models)
   trustDomain: customers
-  namespaceSelector:
-    matchLabels:
-      tidewater.example/customer: "true"
+  namespaces: [customer-acme, customer-borealis]
   podIsolation: card        # customers may ask for whole cards of their own
   quota:
-    gpuEquivalents: {guaranteed: "6", ceiling: "8"}
-    costPerHour: {ceiling: "60"}
-    nvidia.com/mig-3g.40gb: {ceiling: "8"}
+    gpuEquivalents: {ceiling: 8}
+    costPerHour: {ceiling: 60}
+    nvidia.com/gpu/H100/1g.10gb: {guaranteed: 14, ceiling: unlimited}
+    nvidia.com/mig-1g.10gb: {guaranteed: 6, ceiling: unlimited}
+    nvidia.com/mig-2g.20gb: {guaranteed: 4, ceiling: unlimited}
+    nvidia.com/mig-3g.40gb: {guaranteed: 5, ceiling: unlimited}
+    nvidia.com/gpu/H200: {guaranteed: 0, ceiling: unlimited}   # It may only borrow these.
 ---
 apiVersion: shikiri.dev/v1
 kind: PriorityBand

@@ -19,6 +19,7 @@ CTL = harness.BUILD / "cmd" / "shikirictl" / "shikirictl"
 EXAMPLE = harness.ROOT / "deploy" / "example"
 SNAPSHOT = EXAMPLE / "cluster.json"
 TENANTS = EXAMPLE / "tenants.yaml"
+GENERAL_GUARANTEES = harness.ROOT / "test/api/general_guarantees.yaml"
 WORKLOADS = EXAMPLE / "workloads"
 
 
@@ -119,7 +120,8 @@ def test_quota_bars_and_numbers(server):
     rows = {(r["TENANT"], r["UNIT"]): r for r in
             ctl("get", "quotas", "-o", "csv", server=server).rows()}
     vision = rows["vision", "gpuEquivalents"]
-    assert (vision["USED"], vision["GUARANTEED"], vision["CEILING"]) == ("10.071", "14", "20")
+    assert (vision["USED"], vision["GUARANTEED"], vision["CEILING"]) == ("10.071", "", "28")
+    assert [rows["vision", "nvidia.com/gpu/H200"][key] for key in ("USED", "GUARANTEED", "CEILING")] == ["4", "7", "unlimited"]
     assert "" not in vision  # the bar is for people
     assert "█" in ctl("get", "quotas", server=server).out
     assert "#" in ctl("get", "quotas", server=server, env={"LC_ALL": "C"}).out
@@ -421,8 +423,9 @@ def test_apply_export_and_prune(own_server):
 
 def test_diff(own_server, tmp_path):
     """As docs/reference/cli.md shows it."""
+    assert ctl("apply", "-f", GENERAL_GUARANTEES, server=own_server).status == 0
     changed = tmp_path / "changed.yaml"
-    changed.write_text(LATER + "---\n" + TENANTS.read_text().replace('ceiling: "20"', 'ceiling: "24"', 1))
+    changed.write_text(LATER + "---\n" + GENERAL_GUARANTEES.read_text().replace('ceiling: "20"', 'ceiling: "24"', 1))
     result = ctl("diff", "-f", changed, server=own_server)
     assert result.status == 1, result
     assert f"```\n{result.out}```" in (harness.ROOT / "docs" / "reference" / "cli.md").read_text()
@@ -431,7 +434,7 @@ def test_diff(own_server, tmp_path):
     assert whole.status == 1 and [c["name"] for c in whole.json()["changes"] if "after" in c] == ["audio", "vision"]
     assert ctl("get", "tenants", "audio", server=own_server).status == 3, "nothing was changed"
 
-    same = ctl("diff", "-f", TENANTS, server=own_server)
+    same = ctl("diff", "-f", GENERAL_GUARANTEES, server=own_server)
     assert (same.status, same.out) == (0, "")
 
 
@@ -500,7 +503,8 @@ def test_usage(server):
     assert ctl("usage", "tenant", server=server).status == 64
 
 
-def test_top(server):
+def test_top(make_daemon):
+    server = make_daemon(json.loads(SNAPSHOT.read_text())["items"], GENERAL_GUARANTEES.read_text()).admin.url
     lines = ctl("top", server=server).lines()
     assert lines[0].split() == ["TENANT", "STATE", "GPUS", "WAITING", "LONGEST", "FOR", "SHARE"]
     assert max(map(len, lines)) <= 80

@@ -7,7 +7,7 @@ import subprocess
 import sys
 
 import harness
-from test_cli import CTL, EXAMPLE, SNAPSHOT, TENANTS, ctl, example_daemon
+from test_cli import CTL, EXAMPLE, GENERAL_GUARANTEES, SNAPSHOT, TENANTS, ctl, example_daemon
 
 DEMO = harness.ROOT / "deploy" / "demo.py"
 
@@ -61,6 +61,11 @@ def test_demo_decides_as_announced(tmp_path):
     assert len(out.splitlines()) <= 175
     assert all(f"{row['code']}: " in out for row in json.loads((EXAMPLE / "expected.json").read_text())["pods"] if "code" in row)
     daemon.stop()
+
+
+def test_guarantees_in_gpu_equivalents_give_the_same_decisions(make_daemon):
+    status, out, err = play(make_daemon(json.loads(SNAPSHOT.read_text())["items"], GENERAL_GUARANTEES.read_text()))
+    assert (status, err) == (0, "") and "10 of 10 decisions as expected" in out, out
 
 
 def test_demo_repeats_only_the_quota_rows_that_changed(tmp_path):

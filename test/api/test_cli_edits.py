@@ -4,7 +4,7 @@ import shlex
 
 import pytest
 
-from test_cli import CTL, api, ctl, example_daemon
+from test_cli import CTL, GENERAL_GUARANTEES, api, ctl, example_daemon
 
 
 @pytest.fixture
@@ -101,6 +101,7 @@ def test_set_quota(server):
 
 
 def test_set_quota_for_a_while(server):
+    assert ctl("apply", "-f", GENERAL_GUARANTEES, server=server).status == 0
     before = spec(server, "/tenants/vision/quota")
     own = before["gpuEquivalents"]
     done = quota(server, "--ceiling", str(int(own["ceiling"]) + 4), "--until", "2036-12-24T18:00:00Z",

@@ -43,7 +43,7 @@ JOB, SERVICE = ((WORKLOADS / f"{name}.yaml").read_text() for name in ("sweep-job
 
 @pytest.mark.parametrize("text, verdict", [
     (ONE, "Fits"), (BIG, "No node fits"), (JOB, "Fits with borrowed GPUs, which can be reclaimed"),
-    (SERVICE, "Quota exceeded")], ids=["one", "big", "job", "service"])
+    (SERVICE.replace("replicas: 3", "replicas: 5"), "Quota exceeded")], ids=["one", "big", "job", "service"])
 def test_it_says_what_the_terminal_does(window, example, text, verdict):
     page = window(example, "try")
     give(page, text)
@@ -100,7 +100,8 @@ def test_quota_afterwards(window, example):
     expect(page.get_by_role("region", name="Quota afterwards")).to_be_visible()
     rows = {row[1]: row for row in sight.table(page, "Quota afterwards")}
     quota = next(part for part in dry_run(example, ONE)["quota"] if part["unit"] == "gpuEquivalents")
-    assert rows["GPUs"] == ["vision", "GPUs", quota["used"], quota["after"], "14", "20"]
+    assert rows["GPUs"] == ["vision", "GPUs", quota["used"], quota["after"], "–", "28"]
+    assert rows[N + "mig-1g.10gb"][2:] == ["7", "10", "12", "–"]
 
 
 def test_each_node_says_why_not(window, example):

@@ -108,7 +108,7 @@ func (r *helmRelease) exampleResources() {
 	r.ctl("apply", "-f", r.inPod("research.yaml", tenantYAML("research", "namespaces: [research], trustDomain: research")))
 	r.kubectl("apply", "-f", example)
 	r.waitReady("-f", example)
-	expectText(r.t, strings.Join(strings.Fields(r.kubectl("get", tenantResources)), " "), "vision 14 20 0 0 0 True Applied")
+	expectText(r.t, strings.Join(strings.Fields(r.kubectl("get", tenantResources)), " "), "vision 28 0 0 0 True Applied")
 	expectText(r.t, r.kubectl("get", "shikiri"), "priorityband.shikiri.dev/batch")
 	r.kubectl("diff", "-f", example)
 	r.expectOwned("vision")
