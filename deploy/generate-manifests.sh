@@ -21,11 +21,13 @@ tenants:
   research:
     namespaces: [research-train, research-notebooks]
     quota:
-      gpuEquivalents: {guaranteed: "8", ceiling: "12", lendable: "4"}
+      gpuEquivalents: {ceiling: "12"}
+      nvidia.com/gpu/H100: {guaranteed: "8", lendable: "4", ceiling: unlimited}
   serving:
-    namespaceSelector: {matchLabels: {team: serving}}
+    namespaceSelector: {matchLabels: {shikiri.dev/team: serving}}
     quota:
-      gpuEquivalents: {guaranteed: "4"}
+      gpuEquivalents: {ceiling: "6"}
+      nvidia.com/gpu/H100: {guaranteed: "4", ceiling: unlimited}
 YAML
 }
 

@@ -22,7 +22,7 @@ spec:
         app.kubernetes.io/name: shikirid
         app.kubernetes.io/part-of: shikiri
       annotations:
-        checksum/config: be2926692c2a142cf29b7088742557b47c804722b9d7fadca1182b199803c1bf
+        checksum/config: 2803983e403ebb633f9b030a9f6621bd51ed27f72678ce7ccc339eaef2ac269f
     spec:
       serviceAccountName: shikirid
       terminationGracePeriodSeconds: 20

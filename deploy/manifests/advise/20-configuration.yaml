@@ -63,6 +63,8 @@ data:
       quota:
         gpuEquivalents:
           ceiling: "12"
+        nvidia.com/gpu/H100:
+          ceiling: unlimited
           guaranteed: "8"
           lendable: "4"
     ---
@@ -72,7 +74,10 @@ data:
     spec:
       namespaceSelector:
         matchLabels:
-          team: serving
+          shikiri.dev/team: serving
       quota:
         gpuEquivalents:
+          ceiling: "6"
+        nvidia.com/gpu/H100:
+          ceiling: unlimited
           guaranteed: "4"

@@ -22,7 +22,7 @@ spec:
         app.kubernetes.io/name: shikirid
         app.kubernetes.io/part-of: shikiri
       annotations:
-        checksum/config: facd209a6c6af95099336720f97cdeb25b8e431aee60ddbecf90654b4aa5f2f1
+        checksum/config: 9f5881dbc0673f7bc164598f218ea506d23dff393953f7e35cf4b9af6cca8473
     spec:
       serviceAccountName: shikirid
       terminationGracePeriodSeconds: 20
