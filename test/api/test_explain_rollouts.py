@@ -55,7 +55,7 @@ def test_the_wait_for_a_terminating_pod_is_offered(town):
     assert only["command"].endswith("pod/last")
 
 
-@pytest.mark.parametrize("on, cause, fix", [("a", "last is terminating", "last is stuck in Terminating"), ("b", STUCK, "needs more room")])
+@pytest.mark.parametrize("on, cause, fix", [("a", "last is terminating", "last is stuck in Terminating"), ("b", STUCK, "make room")])
 def test_a_pod_that_is_stuck_in_terminating_counts_only_if_it_is_in_the_way(town, on, cause, fix):
     last = bound("last", "aaa")
     last["metadata"]["deletionTimestamp"], last["spec"]["nodeName"] = "2020-01-01T00:00:00Z", on

@@ -80,6 +80,7 @@ def test_the_linked_steps_end_the_warning(make_daemon, case):
     daemon = make_daemon([*cluster, shapes.namespace("red"), shapes.namespace("blue")], listed(before, *others))
     text, were = warnings(daemon), classes(daemon)
     assert [part for part in parts if part not in text] == [], text
+    assert ("NodePool" in text) == (case == "a node pool")
     assert not re.search(r"[{]|move the|remove it|use the unit", text)
 
     apply(daemon, listed(before, *others, *pools))

@@ -223,7 +223,7 @@ static void a_general_guarantee_overlaps_the_nodes_outside_its_pool(void **state
 	town_label(&town, town_cards(&town, "n2", 8), label.key, lab);
 	guarantee(&town, lab, lab, GENERAL, 8);
 	guarantee(&town, "other", "other", GENERAL, 8);
-	expect(&town, SHK_RISK_OVERLAP, "those; see docs/guide/tenants.md#divide-a-guarantee");
+	expect(&town, SHK_RISK_OVERLAP, "both inside and outside a NodePool (see");
 	town_close(&town);
 }
 
