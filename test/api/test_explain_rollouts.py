@@ -5,6 +5,7 @@ import pytest
 
 import shapes
 from harness import API
+from live import eventually
 from test_dry_run_decisions import CEILING, GPU, node, pod, replica
 from test_explain_owners import argo, ray, service, terminating
 from town import MINE, documents, labelled
@@ -29,12 +30,12 @@ def roll_out(town, others, quota=None, **spec):
 
 @pytest.mark.parametrize("quota", [None, CEILING], ids=["full", "ceiling"])
 @pytest.mark.parametrize("others, cause", [
-    pytest.param([bound("new", "bbb", False)], "a new pod: new is not ready", id="loads"),
-    pytest.param([bound("new", "bbb", False, CRASHES)], "a new pod: new is not ready", id="crashes"),
+    pytest.param([bound("new", "bbb", False)], "a pod to start: new is not ready", id="loads"),
+    pytest.param([bound("new", "bbb", False, CRASHES)], "a pod to start: new is not ready", id="crashes"),
     pytest.param([terminating(bound("last", "aaa"))], "a pod to stop: last is terminating", id="terminates"),
     pytest.param([terminating(bound("last", "aaa")), bound("y", "bbb", False), bound("x", "bbb", False)],
-                 "a new pod: x is not ready", id="several"),
-    pytest.param([bound("new", "bbb", False), service("other", 1)], "a new pod: new is not ready", id="beside a service"),
+                 "a pod to start: x is not ready", id="several"),
+    pytest.param([bound("new", "bbb", False), service("other", 1)], "a pod to start: new is not ready", id="beside a service"),
     pytest.param([], STUCK, id="stuck"),
     pytest.param([bound("new", "bbb")], STUCK, id="stuck halfway"),
     pytest.param([bound("broken", "aaa", False)], STUCK, id="an unready old pod"),
@@ -98,3 +99,20 @@ def test_a_deployment_that_only_scales_up_keeps_its_fixes(town):
 def test_another_kind_may_need_all_its_new_pods(town, make):
     pods = [make(service("old", 3), "aaa"), make(bound("new", "bbb", False), "bbb"), make(pod(), "bbb")]
     assert town([node()], documents(), pods).explain("p")["headline"].endswith(STUCK)
+
+
+def test_a_crash_is_named_to_the_replacement_of_an_old_pod(make_daemon):
+    pods = [bound("ancient", "000", False), bound("old-0", "aaa"), bound("old-1", "aaa"), bound("new", "bbb", False, CRASHES), replica(pod())]
+    for day, one in enumerate(pods, 1):
+        one["metadata"]["creationTimestamp"] = f"2026-01-0{day}T00:00:00Z"
+    told = make_daemon([node(), *pods], documents()).admin.get(f"{API}/pods/{MINE}/p/explanation").json()
+    assert told["headline"].endswith("new is not ready") and told["unblockers"] == []
+
+
+def test_a_terminating_pod_is_named_while_eviction_is_on(world):
+    for one in [*(bound(f"old-{i}", "aaa") for i in range(3)), terminating(bound("last", "aaa"))]:
+        one["spec"]["nodeName"] = "cards-a"
+        world.api.create(one)
+    world.api.create(replica(pod(schedulerName="shikiri"), revision="bbb"))
+    daemon = world.start(args=["--reclaim", "evict"], documents=documents(CEILING))
+    eventually(lambda: "last is terminating" in daemon.admin.get(f"{API}/pods/{MINE}/p/explanation").text, "the cause")
