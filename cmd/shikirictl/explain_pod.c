@@ -9,15 +9,6 @@
 #include "table.h"
 #include "verbs.h"
 
-/* Only a simulation has this route. GET /doors says so too, but a tenant may not read it. */
-static bool is_simulation(struct cli *cli)
-{
-	const struct shk_value *api = NULL;
-
-	return cli_get(cli, "/openapi.json", &api) == CLI_OK &&
-	       shk_value_get(shk_value_get(api, "paths"), CLI_API "/emulate/pods");
-}
-
 static bool uses_kubectl(struct cli *cli, const struct shk_value *help)
 {
 	for (size_t i = 0; i < shk_value_size(help); i++) {
@@ -27,14 +18,14 @@ static bool uses_kubectl(struct cli *cli, const struct shk_value *help)
 	return false;
 }
 
-static void print_help(struct cli *cli, const struct shk_value *help)
+static void print_help(struct cli *cli, const struct shk_value *help, bool is_simulated)
 {
 	if (shk_value_size(help) == 0)
 		return;
 	cli_note_context(cli);
 	shk_buf_puts(&cli->out,
 		     "\n" CLI_BOLD "What would help" CLI_PLAIN " (checked by simulation)\n");
-	if (uses_kubectl(cli, help) && is_simulation(cli))
+	if (is_simulated && uses_kubectl(cli, help))
 		cli_wrap(cli,
 			 "This cluster is simulated, but kubectl commands would act on your real "
 			 "cluster.",
@@ -109,7 +100,8 @@ static void narrate(struct cli *cli, const char *name, const struct shk_value *a
 	if (*cli_scalar_at(cli, answer, "detail"))
 		cli_wrap(cli, cli_scalar_at(cli, answer, "detail"), 2, cli->columns);
 	print_queue(cli, answer);
-	print_help(cli, shk_value_get(answer, "unblockers"));
+	print_help(cli, shk_value_get(answer, "unblockers"),
+		   shk_value_get(answer, "simulated") != NULL);
 	print_nodes(cli, shk_value_get(answer, "nodes"));
 	if (shk_value_get(answer, "scoring"))
 		shk_buf_puts(&cli->out, "\n" CLI_BOLD "Node scoring" CLI_PLAIN "\n");

@@ -105,10 +105,13 @@ static void write_queue(const struct shk_queue_status *queue, struct shk_json *j
 	shk_json_array_end(json);
 }
 
-static void write_explanation(const struct shk_explanation *explanation, struct shk_json *json)
+static void write_explanation(const struct shk_exchange *x,
+			      const struct shk_explanation *explanation, struct shk_json *json)
 {
 	shk_json_object(json, NULL);
 	write_headline(explanation, json);
+	if (shk_service_is_snapshot(x->service))
+		shk_json_bool(json, "simulated", true);
 	shk_json_string(json, "code", explanation->code);
 	shk_json_string(json, "state", explanation->state);
 	write_since(explanation, json);
@@ -136,7 +139,7 @@ static bool explain_present(struct shk_exchange *x)
 
 	if (is_found) {
 		shk_json_begin(&json, shk_reply_json(x, 200));
-		write_explanation(&explanation, &json);
+		write_explanation(x, &explanation, &json);
 	} else {
 		shk_reply_problem(x, SHK_PROBLEM_NOT_FOUND, "there is no pod \"%s/%s\"",
 				  explanation.namespace_, explanation.name);
@@ -157,7 +160,7 @@ static bool explain_ended(struct shk_exchange *x, const struct shk_ended_pod *po
 	if (!is_same)
 		return false;
 	shk_json_begin(&json, shk_reply_json(x, 200));
-	write_explanation(&explanation, &json);
+	write_explanation(x, &explanation, &json);
 	shk_json_begin(&json, &record);
 	shk_write_ended_pod(pod, &json);
 	shk_reply_add(x, "ended", &record);

@@ -37,6 +37,8 @@ void shk_handle_whoami(struct shk_exchange *x)
 	for (size_t i = 0; i < rights->n_tenants; i++)
 		write_may(rights->tenants[i].may, &json, rights->tenants[i].tenant);
 	shk_json_object_end(&json);
+	if (shk_service_is_snapshot(x->service))
+		shk_json_bool(&json, "simulated", true);
 	if (!shk_permits_cover(x))
 		shk_json_string(&json, "advice", SHK_NO_ACCESS);
 	shk_json_object_end(&json);

@@ -5,7 +5,7 @@ import { h, render } from "./dom.js";
 import { observe } from "./lazy.js";
 import { notice } from "./parts.js";
 import { signIn, signInByLink, sessionIsOver } from "./signin.js";
-import { begin, isSimulation, oldest } from "./store.js";
+import { begin, oldest } from "./store.js";
 import { sentence, since } from "./words.js";
 import * as now from "./now.js";
 import * as workloads from "./workloads.js";
@@ -76,10 +76,9 @@ const doubt = (old) =>
   `${old.error.status ? "Cluster unavailable" : "Disconnected"}: updated ${since(old.at)} ago`;
 
 function state() {
-  const isSimulated = isSimulation();
   const old = oldest();
   return old ? h("span", { class: "state lost", title: old.error.message }, doubt(old))
-    : isSimulated !== undefined && h("span", { class: "state live" }, isSimulated ? "Simulation" : "Live");
+    : h("span", { class: "state live" }, me.simulated ? "Simulation" : "Live");
 }
 
 const header = (name) => [

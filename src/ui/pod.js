@@ -4,7 +4,7 @@ import { activityText, useSamples } from "./activity.js";
 import { h } from "./dom.js";
 import { command, known, nodeLink, queueNotes, tenantLink } from "./parts.js";
 import { scoring } from "./scoring.js";
-import { isSimulation, use } from "./store.js";
+import { use } from "./store.js";
 import { amount, code, count, moment, precise, resource, sentence, since, unit, wall } from "./words.js";
 
 export const title = "Pod";
@@ -14,12 +14,11 @@ const unblocker = (help, i) =>
   h("li", { key: `${i} ${help.text}` }, h("p", {}, sentence(help.text)),
     help.command && command(help.command));
 
-const helpful = (unblockers) =>
+const helpful = (unblockers, isSimulated) =>
   unblockers.length > 0 && h("section", {}, h("h2", {}, "What would help"),
     h("p", { class: "quiet" }, "In simulation, each of these changes alone lets the pod pass."),
-    unblockers.some((help) => help.command?.includes("kubectl ")) && isSimulation() &&
-      h("p", {},
-        h("strong", {}, "This cluster is simulated, but kubectl commands would act on your real cluster.")),
+    Boolean(isSimulated) && unblockers.some((help) => help.command?.includes("kubectl ")) && h("p", {},
+      h("strong", {}, "This cluster is simulated, but kubectl commands would act on your real cluster.")),
     h("ol", { class: "unblockers" }, unblockers.map(unblocker)));
 
 const timeline = (events) =>
@@ -74,7 +73,7 @@ function show(explanation, allocations, [namespace, name]) {
       h("p", { class: "quiet" }, `Pending for ${since(from)}.`),
     alloc && placed(alloc),
     queued(explanation),
-    helpful(unblockers),
+    helpful(unblockers, explanation.simulated),
     scoring(scores),
     h("div", { class: "columns" }, spread(nodes), h("div", {}, timeline(events), elsewhere(others))),
     command(`shikirictl explain pod ${namespace}/${name}`),

@@ -63,7 +63,6 @@ const TOPICS = {
   readyz: ["nodes", "policy"],
   "unread-objects": ANYTHING,
   doors: ANYTHING,
-  openapi: ["policy"], // This rare topic also changes when another daemon takes the address.
   warnings: ["tenants", "nodes", "policy"],
 };
 
@@ -115,15 +114,6 @@ export function use(path) {
   if (entry.isOld && !entry.timer)
     entry.timer = setTimeout(() => void load(entry), Math.max(0, entry.next - performance.now()));
   return entry;
-}
-
-/**
- * Only a simulation has this route. GET /doors says so too, but a tenant may not read it.
- * @returns {boolean | undefined} It is undefined until the request has ended.
- */
-export function isSimulation() {
-  const { data, error } = use("openapi.json");
-  return (data || error) && Boolean(data?.paths?.["/apis/shikiri.dev/v1/emulate/pods"]);
 }
 
 const LOOKED_AT_MS = 20000; // the page is drawn more often

@@ -75,6 +75,7 @@ WHO = {
 def test_whoami(daemon, user):
     admin, everywhere, tenants = WHO[user]
     answer = get(daemon, user, API + "/whoami").json()
+    assert answer.pop("simulated") is True
     assert bool(answer.pop("advice", None)) == (user == "nobody")
     assert answer == {
         "user": user, "groups": PEOPLE[user], "how": "token", "admin": admin,

@@ -1,4 +1,6 @@
 """A simulation says that it is one, and a live cluster does not."""
+import pytest
+
 import shapes
 from harness import API
 from live import GPU, eventually
@@ -21,3 +23,16 @@ def test_explain_has_no_caution_on_a_live_cluster(world):
     eventually(lambda: daemon.admin.get(f"{API}/pods/{MINE}/p/explanation").status == 200, "the pod is known")
     said = ctl("explain", "pod", f"{MINE}/p", server=daemon.admin.url)
     assert "kubectl -n" in said.out and CAUTION not in said.out and not said.err, said
+
+
+@pytest.mark.parametrize("reason, blame", [("Unschedulable", "filters the node out before it calls shikiri"),
+                                           ("SchedulerError", "had an error and will retry the pod")])
+def test_the_schedulers_last_message_is_the_cause_only_on_a_live_cluster(world, make_daemon, reason, blame):
+    pod = shapes.pod("p", {GPU: 1})
+    pod["status"]["conditions"] = [{"type": "PodScheduled", "status": "False", "reason": reason, "message": "no volume"}]
+    simulation = make_daemon([shapes.cards("n1"), pod], documents())
+    world.api.create(pod)
+    for daemon, cause in ((simulation, "no scheduler runs in this simulation"), (world.daemon().start(), blame)):
+        answer = daemon.admin.get(f"{API}/pods/{MINE}/p/explanation").json()
+        assert cause in answer["headline"] and "no volume" in str(answer)
+        assert ("simulated" in answer) == ("simulated" in daemon.admin.get(API + "/whoami").json()) == (daemon is simulation)
