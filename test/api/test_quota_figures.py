@@ -60,11 +60,11 @@ def from_table(daemon):
 
 
 def share(allocation, unit, products):
-    """Returns what the allocation counts in a general unit, or in a resource with or without a model."""
+    """Returns what the allocation counts in a general unit, or in a resource that a model and a MIG profile may narrow."""
     if unit in allocation["charge"]:
         return float(allocation["charge"][unit])
-    resource, model = re.fullmatch(r"([^/]+/[^/]+)/?([^/]*)", unit).groups()
-    return int(allocation["resources"].get(resource, 0)) * (model in products[allocation["node"]])
+    vendor, name, *scope = unit.split("/")
+    return int(allocation["resources"].get(f"{vendor}/{name}", 0)) * all(part in products[allocation["node"]] for part in scope)
 
 
 @pytest.mark.parametrize("site", SITES)
