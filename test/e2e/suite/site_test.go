@@ -57,7 +57,7 @@ func (s *referenceSite) expectNoWarning() {
 func (s *referenceSite) importQuotas() {
 	quotas := s.write("quotas.json", s.kubectl("get", "resourcequotas", "-A", "-o", "json"))
 	answer := s.curl("POST", "/apply", string(s.Ctl("import", "resourcequotas", "-f", quotas)))
-	if strings.Contains(answer, "nvidia.com/gpu/NVIDIA-L40S: {ceiling: 32}") != (s.variant == "rename-off") {
+	if strings.Contains(answer, "nvidia.com/gpu/NVIDIA-L40S (see docs/guide/tenants.md#divide-a-guarantee)") != (s.variant == "rename-off") {
 		s.T.Errorf("the imported ceiling needs a warning only if it counts replicas: %s", answer)
 	}
 	s.kubectl("delete", "-f", s.file("resourcequotas.yaml"))
