@@ -235,7 +235,7 @@ void search_edit(struct search *search, struct shk_trial trial, const struct shk
 {
 	struct shk_unblocker found;
 
-	if (trial.has_passed && !search->is_rolling_out &&
+	if (trial.has_passed && !search->plight->awaited_pod &&
 	    shk_unblock_edit(search->plight->pods, search->plight->claim->pod, edit, search->arena,
 			     &found))
 		shk_unblockers_add(search->found, trial, found);

@@ -19,7 +19,6 @@ struct search {
 	bool
 	    stops_services; /* the pods that leave may include those that never end by themselves */
 	bool has_sparse_pool; /* One of the fixes frees a shared pool. */
-	bool is_rolling_out;  /* The pod's rollout is not stuck, so no fix may stop an old pod. */
 };
 
 /* Decides anew; question and view are the changed ones. Only nodes that also pass kube-scheduler's

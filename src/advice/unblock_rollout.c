@@ -73,8 +73,7 @@ const struct shk_pod *shk_plight_awaited_pod(const struct shk_plight *plight,
 		return rollout.unready_other;
 	if (rollout.unready || rollout.terminating)
 		return rollout.unready ? rollout.unready : rollout.terminating;
-	/* A pod that is stuck in Terminating may never end, so it counts only if it is in the way.
-	 */
+	/* A stuck pod may never end, so it counts only if it is in the way. */
 	return rollout.stuck.n > 0 &&
 		       shk_plight_awaits_ends(plight, rollout.stuck.items, rollout.stuck.n)
 		   ? shk_pod_index_find(plight->pods, rollout.stuck.items[0])

@@ -87,6 +87,7 @@ const struct shk_plight *inquiry_plight_after_turns(struct inquiry *q)
 	question = inquiry_question(q, plight.candidates, q->n);
 	shk_decide(plight.view, &q->moment, &question, q->arena, decision);
 	plight.decision = decision;
+	plight.awaited_pod = shk_plight_awaited_pod(&plight, q->arena);
 	if (!q->is_in_list)
 		plight.reclaim = inquiry_reclaim(q)->result;
 	q->after_turns = plight;
