@@ -68,8 +68,10 @@ const struct shk_pod *shk_plight_awaited_pod(const struct shk_plight *plight,
 	}
 	if (!rollout.has_other_revision)
 		return NULL;
-	/* The Pending pod may replace an old one, so a later pod's revision may be the new one. */
-	if (rollout.unready_other && rollout.unready_other->created_s > rollout.since_s)
+	/* The Pending pod may replace an old one, so a later pod's revision may be the new one. If
+	 * both revisions have an unready pod, the older pod is more likely to have crashed. */
+	if (rollout.unready_other && rollout.unready_other->created_s > rollout.since_s &&
+	    (!rollout.unready || rollout.unready_other->created_s < rollout.unready->created_s))
 		return rollout.unready_other;
 	if (rollout.unready || rollout.terminating)
 		return rollout.unready ? rollout.unready : rollout.terminating;

@@ -101,8 +101,11 @@ def test_another_kind_may_need_all_its_new_pods(town, make):
     assert town([node()], documents(), pods).explain("p")["headline"].endswith(STUCK)
 
 
-def test_a_crash_is_named_to_the_replacement_of_an_old_pod(make_daemon):
-    pods = [bound("ancient", "000", False), bound("old-0", "aaa"), bound("old-1", "aaa"), bound("new", "bbb", False, CRASHES), replica(pod())]
+@pytest.mark.parametrize("revision", ["aaa", "bbb"], ids=["replaces an old pod", "is new"])
+@pytest.mark.parametrize("is_loaded", [True, False])
+def test_a_crash_is_named_although_old_pods_are_replaced(make_daemon, revision, is_loaded):
+    pods = [bound("ancient", "000", False), bound("old", "aaa"), bound("new", "bbb", False, CRASHES),
+            bound("replacement", "aaa", is_loaded), replica(pod(), revision=revision)]
     for day, one in enumerate(pods, 1):
         one["metadata"]["creationTimestamp"] = f"2026-01-0{day}T00:00:00Z"
     told = make_daemon([node(), *pods], documents()).admin.get(f"{API}/pods/{MINE}/p/explanation").json()
@@ -116,3 +119,15 @@ def test_a_terminating_pod_is_named_while_eviction_is_on(world):
     world.api.create(replica(pod(schedulerName="shikiri"), revision="bbb"))
     daemon = world.start(args=["--reclaim", "evict"], documents=documents(CEILING))
     eventually(lambda: "last is terminating" in daemon.admin.get(f"{API}/pods/{MINE}/p/explanation").text, "the cause")
+
+
+@pytest.mark.parametrize("group, is_terminating, may_wait", [("g", False, True), ("g", True, False), ("other", False, False)])
+def test_an_unready_member_may_be_waiting_for_the_pending_one(town, group, is_terminating, may_wait):
+    new, pending = bound("new", "bbb", False), replica(pod(), revision="bbb")
+    for one, name in ((new, group), (pending, "g")):
+        one["metadata"]["labels"]["shikiri.dev/pod-group"] = name
+        one["metadata"].setdefault("annotations", {})["shikiri.dev/pod-group-size"] = "2" if may_wait else "1"
+    pods = [*(bound(f"old-{i}", "aaa") for i in range(3)), terminating(new) if is_terminating else new, pending]
+    told = town([node()], documents(), pods).explain("p")
+    assert ": new is " in told["headline"] and ("may be waiting for this member" in told["detail"]) == may_wait
+    assert all(fix["kind"] == "waitFor" for fix in told["unblockers"])
