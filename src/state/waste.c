@@ -73,7 +73,9 @@ static const char *action(const struct item *item, const struct shk_usage *usage
 		    shk_mig_offers_advise(usage->mig_offers, row->model, item->suggested, arena),
 		    (long long)row->peak_mib);
 	if (row->kind == SHK_ACTIVITY_PENDING && strcmp(row->subject, "Fits") == 0)
-		return "shikiri accepts these pods: check their events and schedulerName";
+		return usage->live_s > 0
+			   ? "shikiri accepts these pods: check their events and schedulerName"
+			   : "These pods fit, but no scheduler runs in this simulation";
 	if (row->kind == SHK_ACTIVITY_PENDING)
 		return shk_arena_printf(arena, "See what helps: shikirictl explain reason %s",
 					row->subject);

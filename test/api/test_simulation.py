@@ -36,3 +36,13 @@ def test_the_schedulers_last_message_is_the_cause_only_on_a_live_cluster(world, 
         answer = daemon.admin.get(f"{API}/pods/{MINE}/p/explanation").json()
         assert cause in answer["headline"] and "no volume" in str(answer)
         assert ("simulated" in answer) == ("simulated" in daemon.admin.get(API + "/whoami").json()) == (daemon is simulation)
+
+
+def test_waste_blames_the_scheduler_only_on_a_live_cluster(world, make_daemon):
+    pod = shapes.pod("p", {GPU: 1})
+    simulation = make_daemon([shapes.cards("n1"), pod], documents(), args=["--dcgm-interval=100ms"])
+    world.api.create(pod)
+    live = world.daemon(args=["--dcgm-interval=100ms"]).start()
+    for daemon, action in ((simulation, "no scheduler runs in this simulation"), (live, "check their events and schedulerName")):
+        items = eventually(lambda daemon=daemon: daemon.admin.get(API + "/waste").json()["items"], "the wait is counted")
+        assert action in items[0]["action"]
