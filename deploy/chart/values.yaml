@@ -134,7 +134,8 @@ storage:
   existingClaim: ""
 
 service:
-  # A fixed address for topology default. It is added to the serving certificate.
+  # A fixed address for topology default. It is added to the serving certificate. An upgrade cannot
+  # change the address that the Service already has.
   clusterIP: ""
 
 # Publish the dashboard and the admin API (docs/reference/installation.md#publish-the-dashboard).

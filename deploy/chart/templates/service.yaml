@@ -63,6 +63,11 @@ metadata:
   {{- end }}
 spec:
   {{- with .Values.service.clusterIP }}
+  {{- /* The API server would refuse a new address only after Helm had changed other objects. */}}
+  {{- $current := ((lookup "v1" "Service" "shikiri-system" "shikiri").spec).clusterIP | default . }}
+  {{- if ne $current . }}
+  {{- fail (printf "the address of the Service shikiri cannot change: set service.clusterIP to %s" $current) }}
+  {{- end }}
   clusterIP: {{ quote . }}
   {{- end }}
   selector:

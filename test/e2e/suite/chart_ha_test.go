@@ -3,7 +3,6 @@ package suite
 import (
 	"fmt"
 	"os"
-	"os/exec"
 	"slices"
 	"strings"
 	"testing"
@@ -49,7 +48,7 @@ func TestChartMovesToPostgreSQLAndBack(t *testing.T) {
 	claim := r.claimUID()
 	sqliteID := r.recordedLedger(volumeLease)
 
-	r.expectRefusal(withDatabase, "--set=replicas=2")
+	r.expectRefusal("stop shikirid before", withDatabase, "--set=replicas=2")
 	r.deploy("upgrade", "--set=replicas=0")
 	r.recordedLedger(volumeLease)
 	r.replicas["shikirid-1"].process.Kill() // its Pod remains, as on a failed node
@@ -79,7 +78,7 @@ func TestChartMovesToPostgreSQLAndBack(t *testing.T) {
 	expectText(t, report, `"error": 0`)
 	r.expectLimitedWrites()
 
-	r.expectRefusal()
+	r.expectRefusal("stop shikirid before")
 	r.deploy("upgrade", withDatabase, "--set=replicas=0")
 	r.deleteReplica("shikirid-3")
 	outputOf(t, "sh", "-c", `cd "$0" && mkdir old && mv ledger.db* old`, r.Folder+"/claim-"+claim)
@@ -172,13 +171,6 @@ func (r *replicatedRelease) copyLedger() {
 	noError(r.t, r.Admin.Get(systemBatch+"jobs/shikiri-ledger-copy", &job))
 	container := r.create(r.image, job.Spec.Template)
 	outputOf(r.t, container.Exec(container.Command...)...)
-}
-
-func (r *replicatedRelease) expectRefusal(flags ...string) {
-	r.t.Helper()
-	out, _ := exec.Command(r.helmPath, append([]string{"--kubeconfig", r.Folder + "/kubeconfig", "-n", "shikiri-system",
-		"upgrade", "shikiri", inSource("deploy/chart"), "--set=image.repository=shikiri"}, flags...)...).CombinedOutput()
-	expectText(r.t, string(out), "stop shikirid before")
 }
 
 func (r *replicatedRelease) expectLimitedWrites() {

@@ -100,6 +100,13 @@ func (r *helmRelease) deploy(verb string, flags ...string) string {
 		"--set", "image.repository=registry.example.com/shikiri", "--set", "tenants.research.namespaces={research}"}, flags...)...)
 }
 
+func (r *helmRelease) expectRefusal(message string, flags ...string) {
+	r.t.Helper()
+	out, _ := exec.Command(r.helmPath, append([]string{"--kubeconfig", r.Folder + "/kubeconfig", "-n", "shikiri-system",
+		"upgrade", "shikiri", inSource("deploy/chart"), "--set=image.repository=shikiri"}, flags...)...).CombinedOutput()
+	expectText(r.t, string(out), message)
+}
+
 func (r *helmRelease) readObjects(pattern string) (objects []object) {
 	files, err := filepath.Glob(inSource(pattern))
 	noError(r.t, err)

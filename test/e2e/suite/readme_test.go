@@ -56,3 +56,28 @@ func TestReadmeRegistersTheExtender(t *testing.T) {
 	noError(t, r.Admin.Create(researchPods, bed.NewPod("research", "train", gpu.Card, 1, bed.By("")), nil))
 	r.awaitBound("train")
 }
+
+// TestAnInstalledChartKeepsItsAddress changes the topology after the install, in the README's order.
+func TestAnInstalledChartKeepsItsAddress(t *testing.T) {
+	r := newHelmRelease(t)
+	r.deploy("install", "--create-namespace")
+	r.runJob()
+	r.kubectl("label", "namespace", "research", "shikiri.dev/guarded=true")
+	var service struct{ Spec struct{ ClusterIP string } }
+	noError(t, r.Admin.Get(systemCore+"services/shikiri", &service))
+	address := service.Spec.ClusterIP
+
+	r.expectRefusal("set service.clusterIP to "+address, "--set=topology=default,service.clusterIP=192.0.2.1")
+	expectText(t, r.helm("status", "shikiri"), "REVISION: 1")
+
+	r.deploy("upgrade", "--set=topology=default,service.clusterIP="+address)
+	r.runJob()
+	noError(t, r.certificate("shikiri-serving").Leaf.VerifyHostname(address))
+	bed.Await(t, "a GPU pod keeps the default scheduler", bed.Patience, func() bool {
+		var pod struct {
+			Spec struct{ SchedulerName string }
+		}
+		err := r.Admin.Create(researchPods+"?dryRun=All", bed.NewPod("research", "train", gpu.Card, 1, bed.By("")), &pod)
+		return err == nil && pod.Spec.SchedulerName == "default-scheduler"
+	})
+}
