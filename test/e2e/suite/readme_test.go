@@ -73,11 +73,5 @@ func TestAnInstalledChartKeepsItsAddress(t *testing.T) {
 	r.deploy("upgrade", "--set=topology=default,service.clusterIP="+address)
 	r.runJob()
 	noError(t, r.certificate("shikiri-serving").Leaf.VerifyHostname(address))
-	bed.Await(t, "a GPU pod keeps the default scheduler", bed.Patience, func() bool {
-		var pod struct {
-			Spec struct{ SchedulerName string }
-		}
-		err := r.Admin.Create(researchPods+"?dryRun=All", bed.NewPod("research", "train", gpu.Card, 1, bed.By("")), &pod)
-		return err == nil && pod.Spec.SchedulerName == "default-scheduler"
-	})
+	r.awaitAdmission("", "default-scheduler")
 }
