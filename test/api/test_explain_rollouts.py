@@ -129,5 +129,5 @@ def test_an_unready_member_may_be_waiting_for_the_pending_one(town, group, is_te
         one["metadata"].setdefault("annotations", {})["shikiri.dev/pod-group-size"] = "2" if may_wait else "1"
     pods = [*(bound(f"old-{i}", "aaa") for i in range(3)), terminating(new) if is_terminating else new, pending]
     told = town([node()], documents(), pods).explain("p")
-    assert ": new is " in told["headline"] and ("may be waiting for this member" in told["detail"]) == may_wait
+    assert ": new is " in told["headline"] and ("new may be waiting for p, which is in its group" in told["detail"]) == may_wait
     assert all(fix["kind"] == "waitFor" for fix in told["unblockers"])
