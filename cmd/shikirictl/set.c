@@ -344,9 +344,9 @@ const struct cli_verb cli_verb_set = {
     .more = "With --for or --until, set quota creates a Grant for the difference, which expires "
 	    "automatically. Values that you do not specify are unchanged, but a ceiling that is "
 	    "unset or equals the guarantee follows the guarantee.",
-    .examples = "set quota vision --unit nvidia.com/gpu/H200 --guaranteed 6 --ceiling unlimited\n"
-		"set quota vision --unit gpuEquivalents --ceiling 8\n"
-		"set quota vision --unit gpuEquivalents --ceiling 12 --for 8h --reason demo\n"
+    .examples = "set quota vision --unit nvidia.com/gpu/H200 --guaranteed 8 --ceiling unlimited\n"
+		"set quota vision --unit gpuEquivalents --ceiling 24\n"
+		"set quota vision --unit gpuEquivalents --ceiling 28 --for 8h --reason demo\n"
 		"set budget vision --gpu-hours 5000\n"
 		"set members vision --add-group vision-team\n"
 		"set subtenants course --by namespace --unit gpuEquivalents --ceiling 1\n"

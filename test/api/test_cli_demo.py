@@ -50,6 +50,23 @@ def test_check_accepts_the_example():
     assert (status, out) == (0, ""), (out, err)
 
 
+def test_the_examples_of_set_quota_take_nothing_from_the_demos_pods(tmp_path):
+    daemon = example_daemon(tmp_path)
+    assert play(daemon)[0] == 0
+    examples = re.findall(r"^  shikirictl (set quota .*)", ctl("help", "set").out, re.M)
+
+    def tell_pods():
+        allocations = ctl("get", "allocations", "--tenant", "vision", server=daemon.admin.url).out
+        waiting = daemon.admin.get(harness.API + "/pods/vision-train/detector-v10/explanation").json()
+        return allocations.count(" guaranteed "), waiting["code"]
+
+    assert examples and tell_pods() == (29, "CardsBusy")
+    for example in examples:
+        assert ctl(*example.split(), server=daemon.admin.url).status == 0
+        assert tell_pods() == (29, "CardsBusy"), example
+    daemon.stop()
+
+
 def test_demo_decides_as_announced(tmp_path):
     daemon = example_daemon(tmp_path)
     status, out, err = play(daemon)
