@@ -391,6 +391,7 @@ static void put_profiles(const struct wiring *wiring, struct shk_buf *out)
 		shk_buf_puts(out, preemption);
 		return;
 	}
+	/* With --config, kube-scheduler ignores its flag --kubeconfig. */
 	shk_buf_printf(out, "clientConnection:\n  kubeconfig: \"%s\"\n", wiring->kubeconfig);
 	shk_buf_puts(out, "leaderElection:\n  leaderElect: true\n");
 	shk_buf_puts(out, sampling);
