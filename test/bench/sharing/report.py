@@ -16,9 +16,9 @@ CHARTED = [
 # The README's readers have not seen the method, so the chart describes the set-ups that the tables only name.
 LABELS = SETUPS | {
     "most": "Anti-affinity, fullest node first",
-    "tuned": "Anti-affinity, services kept together",
-    "tuned-task": "Anti-affinity, services together and repacked daily",
-    "shikiri-task": "shikiri, services repacked daily",
+    "tuned": "Anti-affinity, Deployments kept together",
+    "tuned-task": "Anti-affinity, Deployments together, repacked daily",
+    "shikiri-task": "shikiri, Deployments repacked daily",
 }
 LEFT, BAR, TOP, ROW = 340, 500, 50, 20
 
