@@ -50,8 +50,9 @@ def test_check_accepts_the_example():
     assert (status, out) == (0, ""), (out, err)
 
 
-def test_the_examples_of_set_quota_take_nothing_from_the_demos_pods(tmp_path):
+def test_the_examples_of_set_quota_take_nothing_from_the_demos_pods(request, tmp_path):
     daemon = example_daemon(tmp_path)
+    request.addfinalizer(daemon.stop)
     assert play(daemon)[0] == 0
     examples = re.findall(r"^  shikirictl (set quota .*)", ctl("help", "set").out, re.M)
 
@@ -64,7 +65,6 @@ def test_the_examples_of_set_quota_take_nothing_from_the_demos_pods(tmp_path):
     for example in examples:
         assert ctl(*example.split(), server=daemon.admin.url).status == 0
         assert tell_pods() == (29, "CardsBusy"), example
-    daemon.stop()
 
 
 def test_demo_decides_as_announced(tmp_path):
