@@ -72,9 +72,6 @@ static void put_list_query(struct reflector *reflector)
 		return;
 	}
 	switch (reflector->from) {
-	case FROM_CACHE:
-		shk_buf_printf(path, "%climit=%d&resourceVersion=0", joint(path), PAGE_SIZE);
-		return;
 	case FROM_KNOWN:
 		shk_buf_printf(path, "%cresourceVersion=", joint(path));
 		put_escaped(path, reflector->version);

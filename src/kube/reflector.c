@@ -21,8 +21,8 @@ struct reflector *reflector_new(enum shk_kube_kind kind, uint64_t seed, int64_t 
 	if (!reflector)
 		abort();
 	reflector->kind = kind;
-	/* A resource that a stale cache lacks would count as deleted. */
-	reflector->from = shk_kube_is_custom(kind) ? FROM_NEWEST : FROM_CACHE;
+	/* A cache may be of any age, and an object that it lacks would count as deleted. */
+	reflector->from = FROM_NEWEST;
 	reflector->most_age_ms = REFLECTOR_MOST_AGE_MS;
 	reflector->backoff.random = seed;
 	reflector->backoff.last_ms = now_ms;

@@ -1,8 +1,8 @@
 /* reflector.h - what one kind of object is, kept up to date: list, watch, and again.
  *
  * A state machine without I/O, clock or threads: the client tells it the time and what came over
- * the wire, and it tells what to ask next. Follows client-go's reflector: the first list at
- * resourceVersion 0, later ones not older than what was seen, the newest after "expired"; watches
+ * the wire, and it tells what to ask next. Follows client-go's reflector: the first list with a
+ * consistent read, later ones not older than what was seen, the newest after "expired"; watches
  * with bookmarks from the last version; 410 as status and as an ERROR event lists again; backoff
  * with jitter 0.8 to 30 s, forgotten after two minutes of health. Unlike it, a watch is so short
  * that its end and the next one's beginning keep the news young where nothing happens. */

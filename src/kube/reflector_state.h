@@ -14,8 +14,7 @@ enum reflector_step {
 
 /* Which state of the cluster a list asks for. */
 enum reflector_from {
-	FROM_CACHE = 0, /* whatever the server has at hand: the first list */
-	FROM_KNOWN,     /* not older than the last version seen */
+	FROM_KNOWN = 0, /* not older than the last version seen */
 	FROM_NEWEST,    /* of the quorum, in pages */
 	FROM_NEWEST_WHOLE,
 };

@@ -22,13 +22,13 @@ def test_not_ready_before_all_lists_are_in(world):
     assert daemon.passes(pod) == ["cards-a", "cards-b", "cards-c"]
 
 
-def test_lists_from_the_cache_then_watches_from_their_version(world):
+def test_lists_consistently_then_watches_from_their_version(world):
     rv = str(world.api.store.rv)
     world.daemon().start()
     world.api.wait_watching()
     for path in PATHS:
         requests = world.api.journal.all("GET", path)
-        assert [r.query["resourceVersion"] for r in requests] == ["0", rv]
+        assert [r.query.get("resourceVersion") for r in requests] == [None, rv]
         assert [r.watch for r in requests] == [False, True]
         watch = requests[1].query
         assert watch["allowWatchBookmarks"] in ("1", "true") and 0 < int(watch["timeoutSeconds"]) <= 45
@@ -138,7 +138,7 @@ def test_what_vanished_while_we_were_away_keeps_its_place(world, two_bound, agai
 
 
 def test_a_stale_first_list_frees_nothing(world):
-    """The cache that the list comes from may be older than what we did: only its later word counts."""
+    """Even if a server answers from an old cache, only its later word counts."""
     before = world.api.store.rv
     daemon = world.start()
     pod = world.pod("young")
@@ -151,6 +151,27 @@ def test_a_stale_first_list_frees_nothing(world):
     record = daemon.allocation(pod)
     assert record and record["node"] == world.node_of(pod)
     daemon.assert_settled()
+
+
+@pytest.mark.parametrize("kind", ["nodes", "pods", "namespaces"])
+def test_a_lagging_cache_lets_no_stranger_into_a_shared_pool(world, kind):
+    """The cache predates the node's time-slicing, the resident pod, or its namespace's tenant label."""
+    labelled = shapes.DOCUMENTS.replace("namespaces: [nlp]", "namespaceSelector: {matchLabels: {team: nlp}}")
+    labelled = labelled.replace("namespaces: [vision-train, vision-serve]", "namespaceSelector: {matchLabels: {team: vision}}")
+    shares = {"shikiri.dev/accept-shared": "true"}
+    for name in ("nlp", "vision-train"):
+        world.api.change("namespaces", name, lambda value: value["metadata"].update(labels={"team": "vision"}))
+    before = world.api.store.rv
+    world.api.change("namespaces", "nlp", lambda value: value["metadata"].update(labels={"team": "nlp"}))
+    sliced = shapes.disguised("cards-a")
+    world.api.set_node("cards-a", labels=sliced["metadata"]["labels"])
+    world.running("resident", "cards-a", ns="nlp", annotations=shares)
+    fault = world.api.faults.arm("lagging", path=f"/{kind}$", watch=False, rv=before)
+    world.deaf(kind)
+    daemon = world.daemon(documents=labelled).start()
+    assert fault.hits == 1
+    stranger = shapes.pod("stranger", {GPU: 1}, annotations=shares)
+    assert daemon.verdicts(stranger, ["cards-a"]) == {"cards-a": "TrustBoundary"}
 
 
 def test_a_start_without_an_api_server_waits(world):

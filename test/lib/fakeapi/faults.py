@@ -12,6 +12,7 @@ KINDS = ("status",           # answers code, without work
          "slow",             # sends so many bytes at a time, with a pause between
          "cut",              # ends the connection after so many bytes of the body
          "stale",            # a list as it was at rv
+         "lagging",          # the same, but only for a list that accepts any version
          "expired_continue",  # 410 for whatever follows a first page
          "error_event",      # a watch begins with an ERROR event of that code, and ends
          "silence",          # a watch stays open and says nothing

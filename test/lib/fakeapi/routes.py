@@ -55,6 +55,8 @@ def collection(api, request, target, plan, wire):
         Watch(api, request, target.resource, target.namespace, plan).stream(wire)
         return None
     stale = plan["stale"].rv if "stale" in plan else None
+    if "lagging" in plan and request.query.get("resourceVersion") == "0":
+        stale = plan["lagging"].rv
     if "expired_continue" in plan:
         raise lists.expired(lists.TOKEN_TOO_OLD)
     return 200, lists.answer(api.store, target.resource, target.namespace, request.query, stale)

@@ -23,7 +23,7 @@
 #define STATUS(code, reason, message)                                                              \
 	"{\"kind\":\"Status\",\"code\":" code ",\"reason\":\"" reason "\",\"message\":\"" message  \
 	"\"}"
-#define FIRST_PATH "/api/v1/nodes?limit=500&resourceVersion=0"
+#define FIRST_PATH "/api/v1/nodes?limit=500"
 #define WATCH_PATH(version)                                                                        \
 	"/api/v1/nodes?watch=1&allowWatchBookmarks=true&resourceVersion=" version                  \
 	"&timeoutSeconds=*"
@@ -614,7 +614,7 @@ static void test_pods(void **state)
 	"{\"metadata\":{\"name\":\"p\",\"namespace\":\"n\",\"uid\":\"" uid                         \
 	"\",\"resourceVersion\":\"6\"" rest "}"
 	static const struct step steps[] = {
-	    {ASK, 0, "/api/v1/pods?limit=500&resourceVersion=0"},
+	    {ASK, 0, "/api/v1/pods?limit=500"},
 	    {HEAD, 200, NULL},
 	    {FEED, 0,
 	     LIST("10",
@@ -642,7 +642,7 @@ static void test_pods(void **state)
 static void test_small_kinds(void **state)
 {
 	static const struct step namespaces[] = {
-	    {ASK, 0, "/api/v1/namespaces?limit=500&resourceVersion=0"},
+	    {ASK, 0, "/api/v1/namespaces?limit=500"},
 	    {HEAD, 200, NULL},
 	    {FEED, 0, LIST("1", "{\"metadata\":{\"name\":\"b\"}},{\"metadata\":{\"name\":\"a\"}}")},
 	    {END, 0, NULL},
@@ -661,7 +661,7 @@ static void test_small_kinds(void **state)
 	    {DONE, 0, NULL},
 	};
 	static const struct step classes[] = {
-	    {ASK, 0, "/apis/scheduling.k8s.io/v1/priorityclasses?limit=500&resourceVersion=0"},
+	    {ASK, 0, "/apis/scheduling.k8s.io/v1/priorityclasses?limit=500"},
 	    {HEAD, 200, NULL},
 	    {FEED, 0, LIST("1", "{\"metadata\":{\"name\":\"high\"},\"value\":5}")},
 	    {END, 0, NULL},
@@ -670,7 +670,7 @@ static void test_small_kinds(void **state)
 	};
 
 	static const struct step budgets[] = {
-	    {ASK, 0, "/apis/policy/v1/poddisruptionbudgets?limit=500&resourceVersion=0"},
+	    {ASK, 0, "/apis/policy/v1/poddisruptionbudgets?limit=500"},
 	    {HEAD, 200, NULL},
 	    {FEED, 0,
 	     LIST("1", "{\"metadata\":{\"name\":\"b\",\"namespace\":\"v\"}},"
@@ -697,7 +697,7 @@ static void test_small_kinds(void **state)
 static void test_a_stale_list_of_volumes_is_withdrawn(void **state)
 {
 	static const struct step steps[] = {
-	    {ASK, 0, VOLUMES "?limit=500&resourceVersion=0"},
+	    {ASK, 0, VOLUMES "?limit=500"},
 	    {HEAD, 200, NULL},
 	    {FEED, 0,
 	     LIST("1",
@@ -727,7 +727,7 @@ static void test_a_stale_list_of_volumes_is_withdrawn(void **state)
 static void test_pod_groups_of_either_version_or_none(void **state)
 {
 	static const struct step steps[] = {
-	    {ASK, 0, BETA_GROUPS "&resourceVersion=0"},
+	    {ASK, 0, BETA_GROUPS},
 	    {HEAD, 404, NULL},
 	    {END, 0, NULL},
 	    {ASK, 0, ALPHA_GROUPS},
