@@ -32,6 +32,9 @@ static const struct note_row rows[SHK_NOTE_KIND_COUNT] = {
     [SHK_NOTE_UNHEALTHY] = {"node has unhealthy GPUs", "GPUUnhealthy", NULL, SHK_LOG_WARN, true},
     [SHK_NOTE_HEALTHY] = {"node's GPUs are healthy again", "GPUHealthy", NULL, SHK_LOG_INFO, false},
     [SHK_NOTE_FAULT] = {"cannot fully decode an object", NULL, NULL, SHK_LOG_WARN, false},
+    [SHK_NOTE_DRA_REFUSED] = {"cannot read a DRA kind, so pods with ResourceClaims wait", NULL,
+			      NULL, SHK_LOG_WARN, false},
+    [SHK_NOTE_DRA_READABLE] = {"no DRA kind is refused any more", NULL, NULL, SHK_LOG_INFO, false},
     [SHK_NOTE_KUBELET_REFUSED] = {"kubelet rejected a pod, backing off from the node", NULL, NULL,
 				  SHK_LOG_WARN, false},
 };

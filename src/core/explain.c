@@ -72,7 +72,11 @@ const char *shk_explain_offer(const struct shk_node *node, struct shk_arena *are
 
 static const char *say_not_ready(const struct scene *scene)
 {
-	return scene->view->not_ready ? scene->view->not_ready : scene->question->claim->unseen;
+	const char *unseen = scene->question->claim->unseen;
+
+	if (scene->view->not_ready)
+		return scene->view->not_ready;
+	return unseen ? unseen : scene->view->dra_refusal;
 }
 
 static const char *say_invalid(const struct scene *scene)

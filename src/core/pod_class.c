@@ -123,6 +123,7 @@ const char *shk_pod_class_key(const struct shk_claim *claim, bool with_labels,
 	put_number(&key, pod->isolation);
 	put_number(&key, pod->accept_shared);
 	put_text(&key, claim->valid ? NULL : claim->invalid_detail);
+	put_text(&key, claim->unseen);
 	put_requests(&key, claim);
 	put_volumes(&key, &claim->volumes);
 	put_rejections(&key, claim->rejections);

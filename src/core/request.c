@@ -291,6 +291,21 @@ const struct shk_resource_claim *shk_pod_claim(const struct shk_view *view,
 	return name ? shk_view_claim(view, pod->namespace_, name) : NULL;
 }
 
+bool shk_pod_awaits_dra(const struct shk_pod *pod, const struct shk_view *view,
+			const struct shk_node *node)
+{
+	if (!view->dra_refusal || pod->node_name)
+		return false;
+	for (size_t i = 0; node && i < pod->n_needs; i++) {
+		const struct shk_pool *pool = shk_node_pool(
+		    node->base, shk_resource_counted(pod->needs[i].resource, view->policy));
+
+		if (pod->needs[i].count > 0 && pool && pool->devices)
+			return true;
+	}
+	return pod->n_claims > 0 || pod->device_claim;
+}
+
 bool shk_pod_is_managed(const struct shk_pod *pod, const struct shk_view *view)
 {
 	for (size_t i = 0; i < pod->n_needs; i++) {
@@ -302,7 +317,8 @@ bool shk_pod_is_managed(const struct shk_pod *pod, const struct shk_view *view)
 		if (claims_gpus(shk_pod_claim(view, pod, i), view->policy))
 			return true;
 	}
-	return pod->has_more_needs; /* who knows what else it names */
+	/* Either pod may turn out to ask for GPUs. */
+	return pod->has_more_needs || shk_pod_awaits_dra(pod, view, NULL);
 }
 
 bool shk_pod_is_holder(const struct shk_pod *pod, const struct shk_view *view)
@@ -560,6 +576,8 @@ void shk_claim_build(const struct shk_view *view, const struct shk_pod *pod,
 	if (view->rejections.find)
 		claim.rejections = view->rejections.find(view->rejections.context, pod);
 	take_resources(&claim, view, arena);
+	if (shk_pod_awaits_dra(pod, view, NULL))
+		claim.unseen = view->dra_refusal;
 	check_limits(&claim, view->policy, arena);
 	refuse(&claim, shk_pod_group_fault(view, pod));
 	if (!claim.managed)

@@ -216,20 +216,15 @@ static void go_on_after(struct reflector *reflector, const char *why, int64_t no
 		after_failed_watch(reflector);
 }
 
-/* Older servers have no such kind, and others don't show it to us: that is an answer, too. */
-static bool is_absence(const struct reflector *reflector)
+/* Only a 404 says that there are no such objects. After a list it changes nothing, because running
+ * pods still have their devices. Neither answer counts as a failure, because a site that uses only
+ * the device plugin may withhold the permission or the API on purpose. */
+static void lack_dra(struct reflector *reflector, int64_t now_ms, struct shk_facts *facts)
 {
-	bool may_lack = reflector->kind == SHK_KUBE_DEVICE_CLASSES ||
-			reflector->kind == SHK_KUBE_SLICES || reflector->kind == SHK_KUBE_CLAIMS;
-
-	return may_lack && (reflector->http_status == 403 || reflector->http_status == 404);
-}
-
-/* Where it was listed before, that still holds: pods have what they had. */
-static void be_absent(struct reflector *reflector, int64_t now_ms, struct shk_facts *facts)
-{
-	relist(reflector, FROM_KNOWN);
-	if (!reflector->is_absent && reflector->n_lists == 0)
+	relist(reflector, FROM_NEWEST);
+	if (reflector->http_status == 403)
+		(void)shk_facts_add(facts, reflector->kind, SHK_FACT_FORBIDDEN);
+	else if (reflector->n_lists == 0)
 		reflector_add_listed(reflector, "", facts);
 	reflector->is_absent = true;
 	reflector->due_ms = now_ms + ABSENCE_MS;
@@ -298,8 +293,8 @@ static void refused(struct reflector *reflector, int64_t now_ms, struct shk_fact
 		shk_arena_fini(&arena);
 		return;
 	}
-	if (is_absence(reflector)) {
-		be_absent(reflector, now_ms, facts);
+	if (shk_kube_is_dra(reflector->kind) && (code == 403 || code == 404)) {
+		lack_dra(reflector, now_ms, facts);
 		shk_arena_fini(&arena);
 		return;
 	}

@@ -180,7 +180,8 @@ unsigned shk_edition_news(const struct shk_edition *before, const struct shk_edi
 	unsigned topics = 0;
 
 	if (!before || before->is_known != after->is_known ||
-	    before->view.not_ready != after->view.not_ready)
+	    before->view.not_ready != after->view.not_ready ||
+	    before->view.dra_refusal != after->view.dra_refusal)
 		return SHK_TOPIC_ALL;
 	if (has_other_nodes(before, after))
 		topics |= SHK_TOPIC_NODES;

@@ -58,6 +58,17 @@ void shk_world_claims_hidden(struct shk_world *world, bool are_hidden)
 	world->loosened = true;
 }
 
+void shk_world_dra_refusal(struct shk_world *world, const char *cause)
+{
+	struct shk_view *view = &world->next->view;
+
+	if (!view->dra_refusal)
+		view->dra_refused_s = world->now_s;
+	view->dra_refusal = cause;
+	world->changed = true;
+	world->loosened = world->loosened || !cause;
+}
+
 void shk_world_bar(struct shk_world *world, const char *uid, const char *node,
 		   enum shk_reason reason, int64_t until_ms)
 {

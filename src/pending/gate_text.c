@@ -32,7 +32,8 @@ static const char *tell_cause(const struct shk_gate_verdict *verdict, bool sees_
 		return "shikirid has not ungated it yet. The tenant's limits allow the pod, so "
 		       "check that shikirid runs with " SHK_QUOTA_GATE_SETTING;
 	case SHK_GATED_BY_CLAIM:
-		return "one of its ResourceClaims does not exist yet";
+		return verdict->dra_refusal ? verdict->dra_refusal
+					    : "one of its ResourceClaims does not exist yet";
 	case SHK_GATED_BY_GROUP:
 		return "its pod group is incomplete, or some members have another gate";
 	case SHK_GATED_BY_SUSPENSION:

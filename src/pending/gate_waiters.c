@@ -39,6 +39,8 @@ enum shk_gated_by gate_own_obstacle(const struct round *round, const struct wait
 {
 	if (!shk_str_equals(waiter->pod->gate, SHK_QUOTA_GATE))
 		return SHK_GATED_BY_OTHER_GATE;
+	if (shk_pod_awaits_dra(waiter->pod, round->view, NULL))
+		return SHK_GATED_BY_CLAIM;
 	for (size_t i = 0; i < waiter->pod->n_claims; i++) {
 		if (!shk_pod_claim(round->view, waiter->pod, i))
 			return SHK_GATED_BY_CLAIM;

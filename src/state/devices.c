@@ -44,6 +44,38 @@ enum shk_status shk_devices_review(struct shk_step *step, struct shk_error *err)
 	return status;
 }
 
+/* --- lists ------------------------------------------------------------------------------------ */
+
+/* Each text fits into a reason's 80 bytes. */
+static const char *name_permission(unsigned forbidden)
+{
+	if (forbidden & 1U << SHK_KUBE_CLAIMS)
+		return "shikirid has no permission to list resourceclaims";
+	if (forbidden & 1U << SHK_KUBE_SLICES)
+		return "shikirid has no permission to list resourceslices";
+	return forbidden ? "shikirid has no permission to list deviceclasses" : NULL;
+}
+
+enum shk_status shk_dra_list_ended(struct shk_step *step, const struct shk_fact *fact,
+				   struct shk_error *err)
+{
+	static const struct shk_alloc nobody;
+	const char *cause;
+
+	if (fact->op == SHK_FACT_FORBIDDEN)
+		step->live->forbidden |= 1U << fact->kind;
+	else
+		step->live->forbidden &= ~(1U << fact->kind);
+	cause = name_permission(step->live->forbidden);
+	if (cause != step->world.next->view.dra_refusal) {
+		shk_world_dra_refusal(&step->world, cause);
+		shk_step_note(step, cause ? SHK_NOTE_DRA_REFUSED : SHK_NOTE_DRA_READABLE, &nobody,
+			      cause ? cause : "");
+	}
+	/* The kinds are listed in any order, and the last one may show that a pod has GPUs. */
+	return fact->op == SHK_FACT_LISTED ? shk_policy_adopt(step, err) : SHK_OK;
+}
+
 /* --- DeviceClasses -------------------------------------------------------------------------- */
 
 /* They are few and change seldom: a change makes a new list. */
@@ -355,7 +387,6 @@ enum shk_status shk_claims_take(struct shk_step *step, const struct shk_fact *fa
 		if (facts[i].op == SHK_FACT_LISTED) {
 			claims_listed(step, &facts[i].listed);
 			shk_world_claims_hidden(&step->world, *facts[i].listed.version == '\0');
-			status = shk_devices_review(step, err);
 		} else if (facts[i].op == SHK_FACT_GONE) {
 			shk_world_claim_gone(&step->world,
 					     shk_arena_printf(&step->arena, "%s/%s",

@@ -10,6 +10,9 @@ enum shk_status shk_slices_take(struct shk_step *step, const struct shk_fact *fa
 				struct shk_error *err) SHK_MUST_CHECK;
 enum shk_status shk_claims_take(struct shk_step *step, const struct shk_fact *facts, size_t n,
 				struct shk_error *err) SHK_MUST_CHECK;
+/* A list of a DRA kind is complete, and its objects have been taken; or it was refused. */
+enum shk_status shk_dra_list_ended(struct shk_step *step, const struct shk_fact *fact,
+				   struct shk_error *err) SHK_MUST_CHECK;
 /* A claim as the API server has it, whoever said so. */
 enum shk_status shk_claim_seen(struct shk_step *step, const struct shk_resource_claim *claim,
 			       struct shk_error *err) SHK_MUST_CHECK;

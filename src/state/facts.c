@@ -312,12 +312,18 @@ static taker *const takers[SHK_KUBE_KIND_COUNT] = {
     [SHK_KUBE_CSI_DRIVERS] = take_storage,
 };
 
+/* A refusal says nothing about any object. */
+static taker *taker_of(const struct shk_fact *fact)
+{
+	return fact->op == SHK_FACT_FORBIDDEN ? NULL : takers[fact->kind];
+}
+
 /* Facts of one sort that follow each other are taken together. */
 static size_t run_length(const struct shk_facts *facts, size_t from)
 {
 	size_t to = from;
 
-	while (to < facts->n && takers[facts->items[to].kind] == takers[facts->items[from].kind])
+	while (to < facts->n && taker_of(&facts->items[to]) == taker_of(&facts->items[from]))
 		to++;
 	return to - from;
 }
@@ -331,14 +337,20 @@ enum shk_status shk_facts_run(struct shk_step *step, struct shk_command *command
 
 	command->changed = true;
 	for (size_t i = 0; i < facts->n && !status; i++) {
+		taker *take = taker_of(&facts->items[i]);
 		size_t n = run_length(facts, i);
 
-		status = takers[facts->items[i].kind](step, &facts->items[i], n, err);
+		status = take ? take(step, &facts->items[i], n, err) : SHK_OK;
 		i += n - 1;
 	}
 	for (size_t i = 0; i < facts->n && !status; i++) {
-		if (facts->items[i].op == SHK_FACT_LISTED)
-			step->live->listed |= (1U << facts->items[i].kind) & ~outdated;
+		const struct shk_fact *fact = &facts->items[i];
+
+		if (fact->op != SHK_FACT_LISTED && fact->op != SHK_FACT_FORBIDDEN)
+			continue;
+		step->live->listed |= (1U << fact->kind) & ~outdated;
+		if (shk_kube_is_dra(fact->kind))
+			status = shk_dra_list_ended(step, fact, err);
 	}
 	return status;
 }

@@ -13,8 +13,7 @@ def bare(name):
     return shapes.node(name, {}, {})
 
 
-@pytest.fixture
-def world(world):
+def add_dra(world):
     world.api.tokens, world.api.allow = {"t": "shikiri"}, live.rights()
     world.api.create_all([
         shapes.device_class(), shapes.device_class("mig.nvidia.com", None, "mig"), shapes.device_class("any", None),
@@ -22,6 +21,11 @@ def world(world):
         shapes.resource_slice("dra-a", [shapes.device(i) for i in range(4)]),
         shapes.resource_slice("dra-b", [shapes.device(i, allowMultipleAllocations=True) for i in range(2)])])
     return world
+
+
+@pytest.fixture
+def world(world):
+    return add_dra(world)
 
 
 @pytest.fixture
@@ -152,8 +156,8 @@ def test_a_restart_forgets_no_locked_card(world, daemon):
 
 
 def test_claims_of_network_cards_where_none_are_shown(world):
-    for code, kind in ((404, "deviceclasses"), (404, "resourceslices"), (403, "resourceclaims")):
-        world.api.faults.arm("status", path=f"/{kind}", code=code, times=None)
+    for kind in ("deviceclasses", "resourceslices", "resourceclaims"):
+        world.api.faults.arm("status", path=f"/{kind}", code=404, times=None)
     daemon = world.start(user={"token": "t"})
     pod = world.pod("net", {}, resourceClaims=of("nic"))
     assert daemon.schedule(pod, ["cards-a"]) == "cards-a"

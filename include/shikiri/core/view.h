@@ -77,6 +77,9 @@ struct shk_view {
 	uint64_t version;
 	uint64_t ledger_seq;
 	const char *not_ready; /* cause as constant text, or NULL when decisions may be made */
+	/* While the API server refuses a DRA kind, this constant text names the permission. */
+	const char *dra_refusal;
+	int64_t dra_refused_s;               /* The refusal began then. */
 	const struct shk_node *const *nodes; /* sorted by name */
 	size_t n_nodes;
 	const struct shk_map *node_index; /* name -> index into nodes */

@@ -28,8 +28,7 @@ enum shk_kube_kind {
 	SHK_KUBE_PODS,
 	SHK_KUBE_NAMESPACES,
 	SHK_KUBE_PRIORITY_CLASSES,
-	/* Of resource.k8s.io. A server may have none of these, or not show them: that counts as
-	 * an empty list. */
+	/* These are the DRA kinds. If the server has none of them, that counts as an empty list. */
 	SHK_KUBE_DEVICE_CLASSES,
 	SHK_KUBE_SLICES,
 	SHK_KUBE_CLAIMS,
@@ -81,6 +80,11 @@ static inline enum shk_document_kind shk_kube_document_kind(enum shk_kube_kind k
 
 const char *shk_kube_kind_name(enum shk_kube_kind kind); /* "nodes", as in a path */
 
+static inline bool shk_kube_is_dra(enum shk_kube_kind kind)
+{
+	return kind >= SHK_KUBE_DEVICE_CLASSES && kind <= SHK_KUBE_CLAIMS;
+}
+
 static inline bool shk_kube_is_pod_group(enum shk_kube_kind kind)
 {
 	return kind >= SHK_KUBE_POD_GROUPS && kind <= SHK_KUBE_VOLCANO_GROUPS;
@@ -105,9 +109,10 @@ static inline enum shk_storage_kind shk_kube_storage_kind(enum shk_kube_kind kin
 
 enum shk_fact_op {
 	SHK_FACT_NONE = 0,
-	SHK_FACT_PUT,    /* the object as it is now: new, changed, or listed again */
-	SHK_FACT_GONE,   /* deleted; the object as it was at the end */
-	SHK_FACT_LISTED, /* a list is complete: whatever isn't named in it is gone */
+	SHK_FACT_PUT,       /* the object as it is now: new, changed, or listed again */
+	SHK_FACT_GONE,      /* deleted; the object as it was at the end */
+	SHK_FACT_LISTED,    /* a list is complete: whatever isn't named in it is gone */
+	SHK_FACT_FORBIDDEN, /* A DRA kind got 403. What was known stays, but may be outdated. */
 };
 
 /* What a complete list held: uids of pods, "namespace/name" of budgets, claims and GPUQuotas,

@@ -64,7 +64,7 @@ struct shk_edition {
 	int64_t n_deferred;         /* allocations with is_deferred */
 	bool is_live;               /* schedulers allocate DRA's devices before they ask us */
 	bool is_known;              /* all was listed, and the ledger brought together with it */
-	bool hides_claims;          /* the API server has no ResourceClaims, or shows us none */
+	bool hides_claims;          /* the API server has no such kind as ResourceClaims */
 	const char *apply_conflict; /* why the --apply files were not applied, or NULL; in arena */
 	struct shk_books books;
 	struct shk_directory *directory;

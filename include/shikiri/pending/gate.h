@@ -10,7 +10,7 @@
 enum shk_gated_by {
 	SHK_GATED_BY_NOTHING = 0, /* the gate is to be removed */
 	SHK_GATED_BY_OTHER_GATE,
-	SHK_GATED_BY_CLAIM, /* a ResourceClaim that does not exist yet */
+	SHK_GATED_BY_CLAIM, /* a ResourceClaim that does not exist yet, or may not be read */
 	SHK_GATED_BY_GROUP, /* its pod group lacks members */
 	SHK_GATED_BY_SUSPENSION,
 	SHK_GATED_BY_BUDGET,
@@ -30,6 +30,7 @@ struct shk_gate_verdict {
 	int64_t asked;                 /* by the pod or its group, at least */
 	int64_t depth;                 /* queue.gateDepth */
 	const struct shk_pod *pending; /* the largest ungated pod, if it would fit without those */
+	const char *dra_refusal;       /* This is the view's. */
 };
 
 struct shk_gate_verdicts {

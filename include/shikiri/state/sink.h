@@ -16,6 +16,8 @@ enum shk_note_kind {
 	SHK_NOTE_UNCOUNTED,
 	SHK_NOTE_UNRESOLVED,
 	SHK_NOTE_FAULT,
+	SHK_NOTE_DRA_REFUSED,
+	SHK_NOTE_DRA_READABLE,
 	SHK_NOTE_UNHEALTHY, /* these two are about a node, and carry its uid */
 	SHK_NOTE_HEALTHY,
 	SHK_NOTE_KIND_COUNT,

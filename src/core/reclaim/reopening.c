@@ -3,12 +3,26 @@
 
 #include "shikiri/core/node_health.h"
 
+/* A refused DRA kind closes the nodes with DRA devices, and may end as soon as any other cause. */
+static bool is_refusal_new(const struct shk_reclaim_cluster *cluster)
+{
+	const struct shk_view *view = &cluster->draft->view;
+
+	return view->dra_refusal && cluster->moment->now_s - view->dra_refused_s < SHK_AWAITED_S;
+}
+
+static bool is_awaited(const struct shk_reclaim_cluster *cluster, const struct shk_node *node)
+{
+	return shk_node_may_reopen(node->base, cluster->moment->now_s) ||
+	       (node->base->devices.n > 0 && is_refusal_new(cluster));
+}
+
 static const char *first_closed(const struct shk_reclaim_cluster *cluster)
 {
 	const struct shk_view *view = &cluster->draft->view;
 
 	for (size_t i = 0; i < view->n_nodes; i++) {
-		if (shk_node_may_reopen(view->nodes[i]->base, cluster->moment->now_s))
+		if (is_awaited(cluster, view->nodes[i]))
 			return view->nodes[i]->base->facts->name;
 	}
 	return NULL;
@@ -56,6 +70,8 @@ static struct shk_reclaim_result place(struct shk_reclaim_cluster cluster,
 		    (struct shk_gang_member){.claim = like->members[i].claim, .index = i};
 	shk_draft_fork(&draft, cluster.draft, arena);
 	cluster.draft = &draft;
+	if (reopens && is_refusal_new(&cluster))
+		draft.view.dra_refusal = NULL;
 	for (size_t i = 0; reopens && i < draft.view.n_nodes; i++) {
 		if (shk_node_may_reopen(draft.nodes[i]->base, cluster.moment->now_s))
 			reopen(&draft, i);
@@ -84,8 +100,7 @@ struct shk_reclaim_result shk_reclaim_await_node(const struct shk_reclaim_cluste
 	for (size_t i = 0; i < result.n_steps; i++) {
 		const char *name = result.steps[i].alloc->node;
 
-		if (shk_node_may_reopen(shk_view_node(&cluster->draft->view, name)->base,
-					cluster->moment->now_s))
+		if (is_awaited(cluster, shk_view_node(&cluster->draft->view, name)))
 			result.closed_node = name;
 	}
 	return result;

@@ -105,12 +105,74 @@ static void a_plan_waits_for_the_victims_of_an_earlier_one_on_its_node(void **st
 	assert_string_equal(tell(rig), "v1<-a1@n1 placed; v2<-a2@n1 failed");
 }
 
+#define DRA_API "\"apiVersion\":\"resource.k8s.io/v1\","
+
+static void refuse_dra(struct rig *rig, const char *cause)
+{
+	struct shk_view *view = &rig->f.boot.state->current->view;
+
+	view->dra_refusal = cause;
+	view->dra_refused_s = rig->f.env.now_s;
+}
+
+static void a_plan_outlasts_a_refused_dra_kind(void **state)
+{
+	struct rig *rig = *state;
+
+	fixture_raw(&rig->f,
+		    "{\"kind\":\"Pod\",\"metadata\":{\"name\":\"dra\",\"namespace\":\"v\","
+		    "\"uid\":\"dra\"},\"spec\":{\"containers\":[{\"name\":\"c\",\"resources\":{"
+		    "\"limits\":{\"" GPU "\":\"1\"}}}]},\"status\":{\"phase\":\"Pending\","
+		    "\"extendedResourceClaimStatus\":{\"resourceClaimName\":\"dra\"}}}");
+	boot_lent(rig, "\"preemptionPolicy\":\"Never\",\"nodeSelector\":{\"no\":\"node\"}");
+	begin(rig);
+	go_on(rig, 5);
+	refuse_dra(rig, "no permission");
+	go_on(rig, 600);
+	refuse_dra(rig, NULL);
+	go_on(rig, 55);
+	assert_string_equal(tell(rig), "dra<-a1@n1 carriedOut");
+	go_on(rig, 10);
+	assert_string_equal(tell(rig), "dra<-a1@n1 failed");
+}
+
+/* A site that withholds the permission for good must still get its guarantees. */
+static void a_free_dra_node_delays_reclaim_for_two_minutes_of_a_refusal(void **state)
+{
+	struct rig *rig = *state;
+
+	fixture_raw(&rig->f, "{\"kind\":\"Node\",\"metadata\":{\"name\":\"n2\"},\"status\":{"
+			     "\"allocatable\":{\"cpu\":\"96\"},\"conditions\":[{\"type\":\"Ready\","
+			     "\"status\":\"True\"}]}}");
+	fixture_raw(&rig->f,
+		    "{" DRA_API "\"kind\":\"DeviceClass\",\"metadata\":{\"name\":"
+		    "\"gpu.nvidia.com\"},\"spec\":{\"extendedResourceName\":\"" GPU "\"}}");
+	fixture_raw(
+	    &rig->f,
+	    "{" DRA_API "\"kind\":\"ResourceSlice\",\"metadata\":{\"name\":\"n2\"},\"spec\":{"
+	    "\"driver\":\"gpu.nvidia.com\",\"nodeName\":\"n2\",\"pool\":{\"name\":\"n2\"},"
+	    "\"devices\":[{\"name\":\"gpu-0\",\"attributes\":{\"type\":{\"string\":\"gpu\"},"
+	    "\"productName\":{\"string\":\"NVIDIA A100-SXM4-80GB\"}}}]}}");
+	boot_lent(rig, "");
+	plan(rig);
+	assert_string_equal(tell(rig), "");
+	refuse_dra(rig, "no permission");
+	rig->f.env.now_s += 119;
+	plan(rig);
+	assert_string_equal(tell(rig), "");
+	rig->f.env.now_s += 1;
+	plan(rig);
+	assert_string_equal(tell(rig), "v1<-a1@n1 planned");
+}
+
 int main(void)
 {
 #define T(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
 	const struct CMUnitTest tests[] = {
 	    T(a_new_pod_gets_a_plan_once_it_is_unschedulable),
 	    T(a_plan_that_failed_its_check_is_not_begun_again_at_once),
+	    T(a_plan_outlasts_a_refused_dra_kind),
+	    T(a_free_dra_node_delays_reclaim_for_two_minutes_of_a_refusal),
 	    T(a_later_plan_does_not_take_what_an_earlier_one_freed),
 	    T(a_plan_waits_for_the_victims_of_an_earlier_one_on_its_node),
 	};

@@ -104,6 +104,10 @@ static void put_fact(struct shk_buf *out, const struct shk_fact *fact)
 {
 	if (out->len > 0)
 		shk_buf_puts(out, "; ");
+	if (fact->op == SHK_FACT_FORBIDDEN) {
+		shk_buf_puts(out, "forbidden");
+		return;
+	}
 	if (fact->op != SHK_FACT_LISTED) {
 		shk_buf_puts(out, fact->op == SHK_FACT_PUT ? "put " : "gone ");
 		put_object(out, fact);

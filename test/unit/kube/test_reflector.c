@@ -760,6 +760,41 @@ static void test_pod_groups_of_either_version_or_none(void **state)
 	expect_script(SHK_KUBE_POD_GROUPS, steps);
 }
 
+#define CLAIMS "/apis/resource.k8s.io/v1/resourceclaims"
+
+static void test_a_refused_dra_kind_is_no_empty_list(void **state)
+{
+	static const struct step steps[] = {
+	    {ASK, 0, CLAIMS "?limit=500"},
+	    {HEAD, 403, NULL},
+	    {END, 0, NULL},
+	    {FACTS, 0, "forbidden"},
+	    {ERROR, 0, NULL},
+	    {NOT_DUE, 29000, NULL},
+	    {ASK, 1000, CLAIMS "?limit=500"},
+	    {HEAD, 404, NULL},
+	    {END, 0, NULL},
+	    {FACTS, 0, "listed"},
+	    {ASK, 30000, CLAIMS "?limit=500"},
+	    {HEAD, 200, NULL},
+	    {FEED, 0, LIST("7", "")},
+	    {END, 0, NULL},
+	    {FACTS, 0, "listed"},
+	    {ASK, 0, CLAIMS "?watch=1&allowWatchBookmarks=true&resourceVersion=7&timeoutSeconds=*"},
+	    {HEAD, 403, NULL},
+	    {END, 0, NULL},
+	    {FACTS, 0, "forbidden"},
+	    {ASK, 30000, CLAIMS "?limit=500"},
+	    {HEAD, 404, NULL},
+	    {END, 0, NULL},
+	    {FACTS, 0, ""},
+	    {DONE, 0, NULL},
+	};
+
+	(void)state;
+	expect_script(SHK_KUBE_CLAIMS, steps);
+}
+
 static void test_health_forgets_failures(void **state)
 {
 	static const struct step steps[] = {
@@ -800,6 +835,7 @@ int main(void)
 	    cmocka_unit_test(test_small_kinds),
 	    cmocka_unit_test(test_a_stale_list_of_volumes_is_withdrawn),
 	    cmocka_unit_test(test_pod_groups_of_either_version_or_none),
+	    cmocka_unit_test(test_a_refused_dra_kind_is_no_empty_list),
 	    cmocka_unit_test(test_health_forgets_failures),
 	};
 

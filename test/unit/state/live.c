@@ -143,6 +143,11 @@ void live_listed_at(struct live *l, enum shk_kube_kind kind, const char *const *
 	fact->listed = (struct shk_listed){kept, n, shk_arena_strdup(&l->facts->arena, version)};
 }
 
+void live_forbidden(struct live *l, enum shk_kube_kind kind)
+{
+	(void)add(l, kind, SHK_FACT_FORBIDDEN);
+}
+
 void live_deliver(struct live *l)
 {
 	struct shk_command *command = shk_command_new(SHK_COMMAND_FACTS, NULL, NULL);

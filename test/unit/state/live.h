@@ -41,6 +41,7 @@ void live_pod(struct live *l, enum shk_fact_op op, const char *uid, const char *
 void live_listed(struct live *l, enum shk_kube_kind kind, const char *const *keys);
 void live_listed_at(struct live *l, enum shk_kube_kind kind, const char *const *keys,
 		    const char *version);
+void live_forbidden(struct live *l, enum shk_kube_kind kind);
 void live_deliver(struct live *l);
 
 /* The process begins anew, with the same ledger and an empty mirror of the same nodes. */

@@ -3,6 +3,8 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "shikiri/mirror/nominations.h"
+
 #define FREE_MS 60000 /* so long a place is kept after it is free */
 
 static void see(struct live *l, const char *uid, const char *metadata, const char *node,
@@ -214,6 +216,61 @@ static void the_scheduler_has_the_last_word(void **state)
 	assert_string_equal(kept_on(l), "");
 }
 
+static void see_with_claim(struct live *l, const char *version, const char *nominated)
+{
+	char json[512];
+
+	(void)snprintf(
+	    json, sizeof json,
+	    "{\"metadata\":{\"name\":\"urgent\",\"namespace\":\"a\",\"uid\":\"urgent\","
+	    "\"resourceVersion\":\"%s\"},\"spec\":{\"resourceClaims\":[{\"name\":\"nic\","
+	    "\"resourceClaimName\":\"nic\"}],\"containers\":[{\"name\":\"c\","
+	    "\"resources\":{\"limits\":{\"nvidia.com/gpu\":\"4\"}}}]},"
+	    "\"status\":{\"phase\":\"Pending\",\"nominatedNodeName\":\"%s\"}}",
+	    version, nominated);
+	live_raw(l, SHK_KUBE_PODS, SHK_FACT_PUT, json);
+	live_deliver(l);
+}
+
+static enum shk_reason prospect_of(const struct live *l, const char *uid)
+{
+	struct shk_arena arena = {0};
+	struct shk_draft future = {0};
+	enum shk_reason refusal =
+	    shk_nomination_prospect(l->f.boot.state->current, uid, l->f.env.now_s, &future, &arena)
+		.refusal;
+
+	shk_arena_fini(&arena);
+	return refusal;
+}
+
+/* Otherwise the pod would preempt a second time once the permission is back. */
+static void it_outlasts_a_refused_dra_kind(void **state)
+{
+	static const char *const none[] = {NULL};
+	struct live *l = *state;
+
+	live_raw(l, SHK_KUBE_CLAIMS, SHK_FACT_PUT,
+		 "{\"metadata\":{\"name\":\"nic\",\"namespace\":\"a\",\"uid\":\"nic\","
+		 "\"resourceVersion\":\"1\"},\"spec\":{\"devices\":{}}}");
+	see_with_claim(l, "1", "n1");
+	live_forbidden(l, SHK_KUBE_SLICES);
+	live_deliver(l);
+	assert_int_equal(prospect_of(l, "urgent"), SHK_FITS);
+	see_with_claim(l, "2", "");
+	live_tick(l, 1000);
+	live_tick(l, 10 * FREE_MS);
+	assert_string_equal(kept_on(l), "n1");
+
+	live_listed(l, SHK_KUBE_SLICES, none);
+	live_deliver(l);
+	live_tick(l, 0);
+	live_tick(l, FREE_MS - 1);
+	assert_string_equal(kept_on(l), "n1");
+	live_tick(l, 1);
+	assert_string_equal(kept_on(l), "");
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -230,6 +287,8 @@ int main(void)
 					    live_set_up, live_tear_down),
 	    cmocka_unit_test_setup_teardown(it_ends_when_the_quota_is_used_up_elsewhere,
 					    live_set_up, live_tear_down),
+	    cmocka_unit_test_setup_teardown(it_outlasts_a_refused_dra_kind, live_set_up,
+					    live_tear_down),
 	    cmocka_unit_test_setup_teardown(the_scheduler_has_the_last_word, live_set_up,
 					    live_tear_down),
 	    cmocka_unit_test_setup_teardown(it_ends_when_somebody_else_has_the_place, live_set_up,

@@ -1,0 +1,220 @@
+"""What shikirid does while the API server refuses a DRA kind, and with devices that it has not checked."""
+import pytest
+
+import live
+import shapes
+from harness import API
+from live import GPU, eventually
+from test_live_devices import CLASS, add_dra, allocate, give, names, of, place
+from test_live_preempt import preempt
+from test_live_reclaim import DOCUMENTS, EVICT, NODES, fill, in_state, limit_evictions, plans
+
+KINDS = ["deviceclasses", "resourceslices", "resourceclaims"]
+RIGHTS = live.rights() | live.rights("reclaim")
+USER = {"token": "t"}
+SHARES = {"shikiri.dev/accept-shared": "true"}
+OWN_NAME = "example.com/h100"
+
+
+@pytest.fixture
+def world(world):
+    add_dra(world).api.allow = RIGHTS
+    return world
+
+
+def readiness(daemon):
+    return daemon.admin.get("/readyz?verbose").text
+
+
+def withhold(world, *kinds):
+    world.api.allow = {(verb, resource) for verb, resource in RIGHTS if resource not in kinds}
+
+
+def refuse(world, daemon, kind):
+    """An open watch outlasts its permission, so this ends it."""
+    withhold(world, kind)
+    world.api.wait_watching(kind)
+    world.api.end_watches(kind)
+    eventually(lambda: f"no permission to list {kind}" in readiness(daemon), "the refusal is known")
+
+
+def permit(world, daemon):
+    world.api.allow = RIGHTS
+    eventually(lambda: "no permission" not in readiness(daemon), "the kind is listed again")
+
+
+def rejection(daemon, pod, node):
+    return daemon.ask("filter", shapes.args(pod, [node]))["FailedAndUnresolvableNodes"].get(node, "")
+
+
+def explanation(daemon, pod):
+    meta = pod["metadata"]
+    return daemon.admin.get(f"{API}/pods/{meta['namespace']}/{meta['name']}/explanation").text
+
+
+def claiming(world, name, ns="vision-train", a_class=shapes.DRIVER, resources=None, **spec):
+    world.api.create(shapes.claim(name, ns, a_class))
+    return world.pod(name, resources or {}, ns, resourceClaims=of(name), **spec)
+
+
+def give_adapter(world, pod):
+    status = shapes.allocated("cards-a", ["nic-0"], pod)
+    status["allocation"]["devices"]["results"][0]["driver"] = "nic.example.com"
+    world.api.change("resourceclaims", pod["metadata"]["name"], lambda value: value.update(status=status), "vision-train")
+
+
+def run_dra_pods(world, daemon):
+    """nlp uses the shared GPU, and vision has one pod that shikirid bound and one that it adopted."""
+    sharer = claiming(world, "sharer", "nlp", annotations=SHARES)
+    give(world, "sharer", "dra-b", ["gpu-0"], sharer, ns="nlp")
+    assert daemon.bind_error(sharer, "dra-b") == ""
+    place(world, daemon, world.pod("bound"), "dra-a", "gpu-0")
+    adopted = world.running("adopted", "dra-a")
+    allocate(world, adopted, "dra-a", "gpu-1")
+    eventually(lambda: (daemon.allocation(adopted) or {}).get("devices"), "its device")
+
+
+@pytest.mark.parametrize("at_start", [True, False], ids=["at the start", "later"])
+@pytest.mark.parametrize("kind", KINDS)
+def test_only_the_pods_that_need_dra_wait(world, kind, at_start):
+    daemon = world.start(user=USER)
+    run_dra_pods(world, daemon)
+    before = daemon.allocations()
+    if at_start:
+        withhold(world, kind)
+        daemon.restart()
+    else:
+        refuse(world, daemon, kind)
+    cause = f"shikirid has no permission to list {kind}"
+    assert daemon.is_ready() and cause in readiness(daemon) and cause in daemon.log()
+    assert daemon.allocations() == before
+
+    stranger = claiming(world, "stranger", annotations=SHARES)
+    adapter = claiming(world, "adapter", a_class="nic.example.com")
+    by_name, by_class = world.pod("by-name"), world.pod("by-class", {CLASS: 1})
+    world.seen(daemon)
+    for pod, node in ((stranger, "dra-b"), (adapter, "cards-a"), (by_name, "dra-a"), (by_class, "dra-a")):
+        assert rejection(daemon, pod, node) == f"NotReady: can't decide now: {cause}", pod["metadata"]["name"]
+    for pod in (stranger, adapter, by_class):
+        assert cause in explanation(daemon, pod), pod["metadata"]["name"]
+    give(world, "stranger", "dra-b", ["gpu-0"], stranger)
+    assert cause in daemon.bind_error(stranger, "dra-b")
+    assert cause in daemon.bind_error(allocate(world, by_name, "dra-a", "gpu-2"), "dra-a")
+
+    plain = world.pod("plain")
+    assert daemon.schedule(plain, ["cards-a", "dra-a"]) == "cards-a"
+    bypassing = claiming(world, "bypassing", "nlp", nodeName="dra-a")
+    give(world, "bypassing", "dra-a", ["gpu-3"], bypassing, ns="nlp")
+    assert not world.nudges(adapter) and not world.nudges(by_class) and plans(daemon) == []
+
+    permit(world, daemon)
+    after = daemon.allocations()
+    assert {uid: after.get(uid) for uid in before} == before
+    assert names(daemon.allocation(bypassing)) == ["gpu-3"]
+    assert daemon.verdicts(stranger, ["dra-b"]) == {"dra-b": "TrustBoundary"}
+    eventually(lambda: world.nudges(adapter) and world.nudges(by_class), "the waiting pods are retried")
+    assert daemon.passes(by_class, ["dra-a"]) == ["dra-a"]
+
+
+def test_a_site_without_dra_permissions_reclaims_the_device_plugins_gpus(world):
+    withhold(world, *KINDS)
+    daemon = world.start(user=USER, documents=DOCUMENTS, args=EVICT)
+    fill(world, daemon)
+    owed = world.pod("owed", {GPU: 4})
+    plan, = in_state(daemon, "carriedOut")
+    eventually(lambda: daemon.passes(owed, NODES) == [plan["node"]], "the GPUs are free")
+    assert daemon.bind_error(owed, plan["node"]) == ""
+
+
+@pytest.mark.parametrize("is_dra_node_full", [False, True], ids=["free", "full"])
+def test_a_refusal_evicts_nobody_for_a_pod_that_asks_by_name(world, is_dra_node_full):
+    """The pod could take the free DRA node in a moment, and could not use the full one after evictions."""
+    daemon = world.start(user=USER, documents=DOCUMENTS.replace('"24"', '"28"'), args=EVICT)
+    limit_evictions(daemon, 0)
+    fill(world, daemon)
+    selector = {}
+    if is_dra_node_full:
+        place(world, daemon, world.pod("lent", {GPU: 4}, "nlp"), "dra-a", *(f"gpu-{i}" for i in range(4)))
+        world.api.set_node("dra-a", labels={"example.com/dra": "true"})
+        selector = {"nodeSelector": {"example.com/dra": "true"}}
+    refuse(world, daemon, "resourceslices")
+    owed = world.pod("owed", {GPU: 4}, **selector)
+    world.seen(daemon)
+    expected = "no permission to list resourceslices" if is_dra_node_full else "That is the node dra-a"
+    assert expected in explanation(daemon, owed)
+    assert plans(daemon) == []
+
+
+def test_a_preemptor_keeps_its_hold(world):
+    daemon = world.start(user=USER, documents=DOCUMENTS)
+    victim = world.pod("victim", {GPU: 8}, "nlp")
+    daemon.schedule(victim, ["cards-a"])
+    urgent = claiming(world, "urgent", a_class="nic.example.com", resources={GPU: 8}, priority=100)
+    give_adapter(world, urgent)
+    world.seen(daemon)
+    uid = victim["metadata"]["uid"]
+    eventually(lambda: preempt(daemon, urgent, {"cards-a": [uid]}) == {"cards-a": [uid]}, "it may preempt")
+    world.api.change("pods", "urgent", lambda value: value["status"].update(nominatedNodeName="cards-a"), "vision-train")
+    world.api.kubelet.terminate("nlp", "victim")
+    refuse(world, daemon, "resourceclaims")
+    assert preempt(daemon, urgent, {"cards-b": []}) == {}
+    # kube-scheduler withdraws the nomination of a pod that no preemption can help.
+    world.api.change("pods", "urgent", lambda value: value["status"].update(nominatedNodeName=""), "vision-train")
+    replacement = world.pod("replacement", {GPU: 8}, "nlp")
+    permit(world, daemon)
+    assert daemon.verdicts(replacement, ["cards-a"]) == {"cards-a": "Held"}
+    assert daemon.bind_error(world.now(urgent), "cards-a") == ""
+
+
+def test_pods_are_counted_if_their_claims_are_listed_last(world):
+    fault = world.api.faults.arm("status", path="/resourceclaims$", code=404, times=None)
+    bypassing = claiming(world, "bypassing", nodeName="dra-a")
+    give(world, "bypassing", "dra-a", ["gpu-3"], bypassing)
+    daemon = world.start(user=USER)
+    assert daemon.allocation(bypassing) is None
+    world.api.faults.clear(fault)
+    daemon.wait_state(bypassing, "foreign")
+
+
+@pytest.mark.parametrize("resources", [{OWN_NAME: 1}, {OWN_NAME: 1, GPU: 1}], ids=["alone", "beside the plugin's"])
+@pytest.mark.parametrize("is_refused", [True, False], ids=["refused", "late"])
+def test_a_binding_is_not_repeated_with_a_claim_of_an_unseen_class(world, is_refused, resources):
+    """The Binding conflicts with the scheduler's update of the pod, which only the next read shows."""
+    world.api.remove("deviceclasses", "h100")
+    withhold(world, *(["deviceclasses"] if is_refused else []))
+    daemon = world.start(user=USER)
+    world.deaf("deviceclasses")
+    world.api.create(shapes.device_class("h100", OWN_NAME))
+    pod = world.aside("stranger", resources)
+    world.seen(daemon)
+    world.deaf("pods")
+    allocate(world, pod, "cards-a", "gpu-0")
+    assert daemon.bind(pod, "cards-a") == "ApiRefused"
+    assert world.node_of(pod) == "" and daemon.allocation(pod) is None
+    if is_refused:
+        assert "no permission to list deviceclasses" in rejection(daemon, world.now(pod), "cards-a")
+
+
+def test_a_bind_is_not_repeated_with_another_device(world):
+    """After a lost Binding, kube-scheduler allocates the claim again before its next bind."""
+    daemon = world.start(user=USER, policy=live.QUICK)
+    pod = claiming(world, "train", schedulerName="aside")
+    give(world, "train", "dra-a", ["gpu-0"], pod)
+    lost = world.api.faults.arm("lost_before", path="/pods/train", times=None)
+    world.seen(daemon)
+    eventually(lambda: daemon.bind(pod, "dra-a") == "ApiUncertain" and daemon.state(pod) == "unknown", "the lost Binding")
+    world.deaf("resourceclaims")
+    give(world, "train", "dra-a", ["gpu-1"], pod)
+    sent = len(world.api.journal.all("POST", "/binding"))
+    assert daemon.bind(pod, "dra-a") == "ApiUncertain"
+    assert len(world.api.journal.all("POST", "/binding")) == sent
+
+    world.api.faults.clear(lost)
+    daemon.wait_state(pod, "")
+    world.api.faults.clear()
+    daemon.end_quick_policy()
+    give(world, "train", "dra-a", ["gpu-1"], pod)
+    world.api.create(shapes.claim("later"))
+    eventually(lambda: daemon.passes(shapes.pod("probe", {}, resourceClaims=of("later")), ["dra-a"]), "the claims are seen")
+    assert daemon.bind_error(pod, "dra-a") == ""
+    assert (daemon.state(pod), names(daemon.allocation(pod))) == ("bound", ["gpu-1"])
