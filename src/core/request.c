@@ -291,6 +291,11 @@ const struct shk_resource_claim *shk_pod_claim(const struct shk_view *view,
 	return name ? shk_view_claim(view, pod->namespace_, name) : NULL;
 }
 
+bool shk_pod_has_claims(const struct shk_pod *pod)
+{
+	return pod->n_claims > 0 || pod->device_claim;
+}
+
 bool shk_pod_awaits_dra(const struct shk_pod *pod, const struct shk_view *view,
 			const struct shk_node *node)
 {
@@ -303,7 +308,7 @@ bool shk_pod_awaits_dra(const struct shk_pod *pod, const struct shk_view *view,
 		if (pod->needs[i].count > 0 && pool && pool->devices)
 			return true;
 	}
-	return pod->n_claims > 0 || pod->device_claim;
+	return shk_pod_has_claims(pod);
 }
 
 bool shk_pod_is_managed(const struct shk_pod *pod, const struct shk_view *view)
@@ -344,7 +349,7 @@ bool shk_pod_may_have_devices(const struct shk_pod *pod, const struct shk_policy
 		if (shk_resource_names_class(pod->needs[i].resource, policy))
 			return true;
 	}
-	return pod->n_claims > 0 || pod->device_claim;
+	return shk_pod_has_claims(pod);
 }
 
 static void refuse(struct shk_claim *claim, const char *detail)

@@ -31,5 +31,10 @@ enum shk_status shk_bind_pod(struct shk_step *step, const struct shk_bind_ask *a
 /* The row of a grant, in ledger and world; fills in seq and since. */
 enum shk_status shk_bind_add_row(struct shk_step *step, struct shk_alloc *alloc,
 				 struct shk_error *err) SHK_MUST_CHECK;
+/* Whether the pod's DRA devices are those that its bind was decided with. A read of the pod can
+ * show a claim that the watch had not shown then. row is NULL for a pod that seemed to need no GPU.
+ */
+bool shk_bind_is_checked(struct shk_step *step, const struct shk_pod *pod, const char *node_name,
+			 const struct shk_alloc *row);
 
 #endif

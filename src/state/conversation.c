@@ -6,7 +6,6 @@
 #include "devices.h"
 #include "pods.h"
 #include "port.h"
-#include "reconcile.h"
 #include "shikiri/base/failpoint.h"
 
 /* A bind, from the question to what the caller is told:
@@ -176,11 +175,6 @@ static bool join_under_way(struct shk_step *step, const struct shk_bind_ask *ask
 	return true;
 }
 
-static bool has_claims(const struct shk_pod_object *pod)
-{
-	return pod && (pod->pod.n_claims > 0 || pod->pod.device_claim);
-}
-
 /* The pod has a row: it goes where the row says, or has gone there already. kube-scheduler may have
  * allocated other devices since, so a pod with ResourceClaims waits until its row is resolved. */
 static void ask_again(struct shk_step *step, const struct shk_bind_ask *ask,
@@ -199,7 +193,7 @@ static void ask_again(struct shk_step *step, const struct shk_bind_ask *ask,
 							    : SHK_BIND_IN_PROGRESS);
 	else if (shk_alloc_is_confirmed(row))
 		shk_bind_succeed(step, ask);
-	else if (row->n_devices > 0 || has_claims(pod))
+	else if (row->n_devices > 0 || (pod && shk_pod_has_claims(&pod->pod)))
 		shk_bind_refuse(step, ask, SHK_BIND_API_UNCERTAIN);
 	else if (join_under_way(step, ask))
 		return;
@@ -396,25 +390,6 @@ static enum shk_status pod_is_gone(const struct turn *turn, struct shk_error *er
 	return SHK_OK;
 }
 
-/* A read of the pod can show a claim that the watch had not shown when the bind was decided. */
-static bool are_devices_checked(const struct turn *turn, const struct shk_pod_object *pod)
-{
-	const struct shk_view *view;
-	const struct shk_node *node;
-	struct shk_gifts gifts;
-
-	if (!has_claims(pod))
-		return true;
-	view = shk_world_settle(&turn->step->world);
-	node = shk_view_node(view, turn->ask.args->node);
-	if (!node)
-		return false;
-	gifts = shk_gifts_find(view, &pod->pod, node, &turn->step->arena);
-	return gifts.is_whole &&
-	       (turn->row ? !shk_reconcile_was_given(turn->step->world.next, turn->row, &pod->pod)
-			  : gifts.n == 0);
-}
-
 /* It is unassigned, and somebody waits: another POST with the version it has now. */
 static bool post_again(const struct turn *turn)
 {
@@ -424,7 +399,8 @@ static bool post_again(const struct turn *turn)
 
 	if (!pod || pod->pod.node_name || !turn->binding->waiters || turn->binding->posts >= most ||
 	    (!turn->row && !turn->binding->is_plain) ||
-	    (turn->row && turn->step->state->ledger_down) || !are_devices_checked(turn, pod))
+	    (turn->row && turn->step->state->ledger_down) ||
+	    !shk_bind_is_checked(turn->step, &pod->pod, turn->ask.args->node, turn->row))
 		return false;
 	post(turn->step, &turn->ask, pod, turn->row);
 	return true;

@@ -135,6 +135,8 @@ bool shk_pod_is_managed(const struct shk_pod *pod, const struct shk_view *view);
 bool shk_pod_is_holder(const struct shk_pod *pod, const struct shk_view *view);
 /* By a ResourceClaim, whatever that asks for: only what it was given tells. */
 bool shk_pod_may_have_devices(const struct shk_pod *pod, const struct shk_policy *policy);
+/* Whether the pod names a ResourceClaim, or kube-scheduler has made one for it. */
+bool shk_pod_has_claims(const struct shk_pod *pod);
 /* Whether a Pending pod must wait because the API server refuses a DRA kind. A pod with a
  * ResourceClaim must wait anywhere, and another only for a node whose DRA devices it would get.
  * node may be NULL. */
