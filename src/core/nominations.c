@@ -21,7 +21,9 @@ struct tally {
 	int64_t now_s;
 	struct shk_books *books;
 	struct shk_arena *arena;
-	bool is_nominated;    /* the asker */
+	bool is_borrower;  /* the asker */
+	bool is_nominated; /* the asker */
+	bool has_unmet_reclaim;
 	struct shk_map nodes; /* to the first of their supplies */
 	struct shk_map pools; /* node, to its place in n_taken */
 	int64_t **n_taken;    /* by pool: the free devices that nominations have taken */
@@ -30,10 +32,14 @@ struct tally {
 	size_t cap;
 };
 
+static bool is_from_reclaim(const struct shk_hold *hold)
+{
+	return hold->against > hold->priority;
+}
+
 bool shk_nomination_precedes(const struct shk_hold *hold, const struct shk_hold *own)
 {
-	if (hold->against > hold->priority && own->against > own->priority &&
-	    hold->against != own->against)
+	if (is_from_reclaim(hold) && is_from_reclaim(own) && hold->against != own->against)
 		return hold->against > own->against;
 	if (hold->priority != own->priority)
 		return hold->priority > own->priority;
@@ -105,35 +111,42 @@ static int64_t take(struct tally *tally, const struct shk_alloc *held, int64_t c
 	return count;
 }
 
-/* Whether so many devices come off the free ones. If another pod has taken some of them, the
- * nomination cannot be met, and the other nodes do not make up for that. */
-static bool takes_free(struct tally *tally, const struct shk_alloc *held, int64_t count)
+/* Returns how many of the devices come off the free ones. If another pod has taken some of them,
+ * the nomination cannot be met, and the other nodes do not make up for that. Reclaim's hold is
+ * unmet until its last victim is leaving, but no other pod can use its node's free devices. */
+static int64_t take_free(struct tally *tally, const struct shk_alloc *held, int64_t count,
+			 bool is_reclaim)
 {
 	const struct shk_node *node = shk_view_node(tally->view, held->node);
 	const struct shk_pool *pool =
 	    node ? shk_node_pool(node->base, held->resources.items->resource) : NULL;
 	size_t at;
 	size_t index;
+	int64_t left;
 
 	if (!pool || pool->devices) /* DRA devices are not counted by pool */
-		return true;
+		return count;
 	index = (size_t)(pool - node->base->pools);
 	/* The asker joins its own tenant's pod in opening a shared pool, which counts as a whole.
 	 */
 	if (shk_pool_is_soft(pool->kind) && !node->pools[index].owner && is_own(tally, held))
-		return false;
+		return 0;
 	at = shk_map_number(&tally->pools, held->node);
 	if (!tally->n_taken[at])
 		tally->n_taken[at] = SHK_NEW_ARRAY(tally->arena, node->base->n_pools, int64_t);
-	if (!shk_node_in_service(node->base) ||
-	    tally->n_taken[at][index] + count > shk_node_free(node, index))
-		return false;
+	left = shk_node_free(node, index) - tally->n_taken[at][index];
+	if (!shk_node_in_service(node->base) || left <= 0)
+		return 0;
+	if (left < count) {
+		tally->has_unmet_reclaim |= is_reclaim;
+		count = is_reclaim && tally->is_borrower ? left : 0;
+	}
 	tally->n_taken[at][index] += count;
-	return true;
+	return count;
 }
 
 /* A pod without a nomination must not make another wait for more than that one's own node. */
-static void cover(struct tally *tally, const struct shk_alloc *held)
+static void cover(struct tally *tally, const struct shk_alloc *held, bool is_reclaim)
 {
 	int64_t rest = held->resources.items->count;
 
@@ -141,7 +154,9 @@ static void cover(struct tally *tally, const struct shk_alloc *held)
 		add_supplies(tally, shk_view_node(tally->view, held->node));
 	rest = take(tally, held, rest, true);
 	rest = take(tally, held, rest, false);
-	if (rest > 0 && !takes_free(tally, held, rest))
+	if (rest > 0)
+		rest -= take_free(tally, held, rest, is_reclaim);
+	if (rest > 0)
 		credit(tally, *held, &(struct shk_alloc){.tenant = SHK_TENANT_UNKNOWN}, rest);
 }
 
@@ -154,12 +169,13 @@ static const struct shk_hold *find_nomination(const struct shk_moment *moment, c
 	return NULL;
 }
 
-void shk_holds_book(const struct shk_view *view, const struct shk_moment *moment,
-		    const struct shk_asker *asker, struct shk_books *books, struct shk_arena *arena)
+bool shk_holds_book(const struct shk_view *view, const struct shk_moment *moment,
+		    const struct shk_asker *asker, bool is_borrower, struct shk_books *books,
+		    struct shk_arena *arena)
 {
 	const struct shk_hold *own = find_nomination(moment, asker->uid);
-	struct tally tally = {view,  asker, moment->now_s,
-			      books, arena, .is_nominated = own != NULL};
+	struct tally tally = {
+	    view, asker, moment->now_s, books, arena, is_borrower, .is_nominated = own != NULL};
 
 	shk_map_init(&tally.nodes, arena, 0);
 	shk_map_init(&tally.pools, arena, 0);
@@ -179,8 +195,9 @@ void shk_holds_book(const struct shk_view *view, const struct shk_moment *moment
 		shk_books_alloc(books, &held, +1);
 		if (hold->is_claim && asker->uid && hold->resources.n == 1 &&
 		    shk_claims_waived(&hold->claims, hold->resources.items->resource) == 0)
-			cover(&tally, &held);
+			cover(&tally, &held, is_from_reclaim(hold));
 	}
+	return tally.has_unmet_reclaim;
 }
 
 struct shk_alloc shk_hold_alloc(const struct shk_hold *hold)

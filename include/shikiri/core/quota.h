@@ -53,6 +53,9 @@ struct shk_limits {
 	/* The room that is guaranteed to nobody, for a band that neither borrows nor is
 	 * reclaimable; otherwise NULL. */
 	struct shk_room *unguaranteed;
+	/* These replace the limits for a pod that is not inside its guarantee, while reclaim holds
+	 * free devices beside victims that still run. They have the same items. Otherwise NULL. */
+	struct shk_limits *of_borrower;
 };
 
 void shk_limits_build(const struct shk_view *view, const struct shk_moment *moment,

@@ -229,6 +229,8 @@ static bool closes_by_annotation(const struct change *change, const struct shk_l
 enum shk_displacement shk_quota_displacement(const struct shk_limits *limits,
 					     const struct shk_arrival *arrival)
 {
+	limits = shk_limits_for(limits, arrival->alloc);
+
 	struct shk_room *room = limits->room;
 	struct change change = {.room = room, .arrival = arrival};
 	const struct shk_closure *real = NULL;
