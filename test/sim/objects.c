@@ -600,9 +600,11 @@ void write_policy(struct shk_buf *out)
 	const struct scene *scene = world.scene;
 
 	begin_document(out, "Policy", "p", 0);
+	put(out, "'reclaim':{'perMinute':%d,'after':'%ds','fairShare':%s%s},", EVICTIONS_PER_MINUTE,
+	    scene->reclaim_after_s, boolean(scene->shares_fairly),
+	    scene->reclaims_surplus ? ",'surplus':true" : "");
 	if (is_busy()) { /* the recommended values */
-		put(out, "'reclaim':{'perMinute':%d},'preemption':{'acrossDomains':true}}}",
-		    EVICTIONS_PER_MINUTE);
+		put(out, "'preemption':{'acrossDomains':true}}}");
 		return;
 	}
 	put(out,
@@ -610,9 +612,6 @@ void write_policy(struct shk_buf *out)
 	    "'backfill':'%ds','gateDepth':%d},",
 	    RESERVE_AFTER / SECOND, GROUP_TIMEOUT / SECOND,
 	    scene->limits_reservations ? "0.25" : "1", BACKFILL / SECOND, scene->gate_depth);
-	put(out, "'reclaim':{'perMinute':%d,'after':'%ds','fairShare':%s%s},", EVICTIONS_PER_MINUTE,
-	    scene->reclaim_after_s, boolean(scene->shares_fairly),
-	    scene->reclaims_surplus ? ",'surplus':true" : "");
 	put(out, "'quota':{'protect':'%s'},", scene->protects_same_unit ? "sameUnit" : "all");
 	put(out,
 	    "'holds':{'ttl':'10s','ttlWithVolumes':'10s'},"
