@@ -16,6 +16,9 @@
 #define LAST_SMALL_SEED  11000000
 #define SLOW_GRACE_S     300
 
+#define SPACED_SEEDS    100000 /* The last seeds of each range space their evictions. */
+#define EVICTION_GAP_MS 1500   /* A controller replaces a pod sooner. */
+
 #define PICK(maker, ...)                                                                           \
 	((const int[]){                                                                            \
 	    __VA_ARGS__}[between(maker, 1, sizeof((int[]){__VA_ARGS__}) / sizeof(int)) - 1])
@@ -249,6 +252,8 @@ bool scene_make_busy(struct scene *scene)
 	struct maker maker = {.scene = scene, .n_workloads = SMALL_WORKLOADS};
 
 	if (scene->seed >= FIRST_SMALL_SEED && scene->seed <= LAST_SMALL_SEED) {
+		scene->eviction_gap_ms =
+		    scene->seed > LAST_SMALL_SEED - SPACED_SEEDS ? EVICTION_GAP_MS : 0;
 		make_small_site(&maker);
 		return true;
 	}
@@ -259,6 +264,7 @@ bool scene_make_busy(struct scene *scene)
 		maker.grace_s = 30;
 	maker.whole_gpus = 8 * between(&maker, 6, 8);
 	scene->evicts = 1;
+	scene->eviction_gap_ms = scene->seed > LAST_SEED - SPACED_SEEDS ? EVICTION_GAP_MS : 0;
 	scene->calm_s = PERIODS * maker.grace_s;
 	scene->end_s = (PERIODS + TAIL) * maker.grace_s;
 	add_nodes(&maker, maker.whole_gpus / 8, H100, 8);

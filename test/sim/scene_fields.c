@@ -65,6 +65,7 @@ static const struct field scene_fields[] = {
     FIELD(scene, disguises, NUMBER, NULL),
     FIELD(scene, is_mig_single, NUMBER, NULL),
     FIELD(scene, reclaim_after_s, NUMBER, NULL),
+    FIELD(scene, eviction_gap_ms, NUMBER, NULL),
     FIELD(scene, protects_same_unit, NUMBER, NULL),
     FIELD(scene, probes_small, NUMBER, NULL),
     FIELD(scene, probes_node, NUMBER, NULL),
