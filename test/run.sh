@@ -446,6 +446,7 @@ run_suite() {
 		run_counted sim-predictions 600 build-release/test/sim/sim --first 7000001 --seeds 100
 		run_counted sim-jobs 600 build-release/test/sim/sim --first 2000001 --seeds 200
 		run_counted sim-dra 600 build-release/test/sim/sim --first 3000001 --seeds 200
+		run_counted sim-refusals 600 build-release/test/sim/sim --first 3900001 --seeds 100
 		run_counted sim-mixed 600 build-release/test/sim/sim --first 4000001 --seeds 60
 		run_counted sim-operators 600 build-release/test/sim/sim --first 5000001 --seeds 150
 		run_counted sim-shares 600 build-release/test/sim/sim --first 6000001 --seeds 45

@@ -468,6 +468,10 @@ static void inject(const struct fault_spec *fault, bool begins)
 		daemon_replace_documents();
 	} else if (fault->kind == RESTART) {
 		restart(fault, begins);
+	} else if (fault->kind == REFUSE_DRA) {
+		if (begins)
+			api_refuse_dra(fault->target, world.now_ms + for_ms);
+		disturb(for_ms + 30 * SECOND); /* The daemon asks again after so long. */
 	} else if (fault->kind == LOSE_RESPONSES) {
 		world.loses_responses_ms = later(world.loses_responses_ms, world.now_ms + for_ms);
 		disturb(for_ms + 12 * SECOND);

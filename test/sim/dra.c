@@ -6,19 +6,20 @@
 
 #include <string.h>
 
-#define FIRST_DRA_SEED   3000001
-#define LAST_DRA_SEED    4000000
-#define FIRST_SHARE_SEED 6000001
-#define LAST_SHARE_SEED  7000000
-#define OWN_CLASS        "site-gpu"
-#define SHARED_CLASS     "shared-gpu"
-#define SHARE            "{'memory':'12Gi'}" /* of 48Gi */
-#define API              "'apiVersion':'resource.k8s.io/v1'"
-#define GPU_DRIVER       "gpu.nvidia.com"
-#define ADAPTER_DRIVER   "rdma.example.com"
-#define OF_GPU           "[\\'" GPU_DRIVER "\\']"
-#define IS_GPU           "device.driver == \\'" GPU_DRIVER "\\'"
-#define IS_L40S          "device.attributes" OF_GPU ".productName.matches(\\'L40S\\')"
+#define FIRST_DRA_SEED     3000001
+#define FIRST_REFUSAL_SEED 3900001
+#define LAST_DRA_SEED      4000000
+#define FIRST_SHARE_SEED   6000001
+#define LAST_SHARE_SEED    7000000
+#define OWN_CLASS          "site-gpu"
+#define SHARED_CLASS       "shared-gpu"
+#define SHARE              "{'memory':'12Gi'}" /* of 48Gi */
+#define API                "'apiVersion':'resource.k8s.io/v1'"
+#define GPU_DRIVER         "gpu.nvidia.com"
+#define ADAPTER_DRIVER     "rdma.example.com"
+#define OF_GPU             "[\\'" GPU_DRIVER "\\']"
+#define IS_GPU             "device.driver == \\'" GPU_DRIVER "\\'"
+#define IS_L40S            "device.attributes" OF_GPU ".productName.matches(\\'L40S\\')"
 
 static void add_shared_devices(struct scene *scene)
 {
@@ -45,6 +46,22 @@ static void add_own_class(struct scene *scene)
 	}
 }
 
+/* In half of the scenes, the daemon also restarts during the refusal. */
+static void add_refusal(struct scene *scene)
+{
+	const struct fault_spec refusal = {.exists = 1,
+					   .kind = REFUSE_DRA,
+					   .at_s = 1 + (int)(scene_hash(scene->seed, -69, 0) % 40),
+					   .target = (int)(scene_hash(scene->seed, -69, 1) % 3),
+					   .for_s =
+					       3 + (int)(scene_hash(scene->seed, -69, 2) % 60)};
+
+	scene->faults[0] = refusal;
+	if (scene_hash(scene->seed, -69, 3) % 2)
+		scene->faults[1] =
+		    (struct fault_spec){.exists = 1, .kind = RESTART, .at_s = refusal.at_s + 1};
+}
+
 void scene_add_dra(struct scene *scene)
 {
 	if (scene->seed >= FIRST_SHARE_SEED && scene->seed <= LAST_SHARE_SEED) {
@@ -56,6 +73,8 @@ void scene_add_dra(struct scene *scene)
 	}
 	if (scene->seed < FIRST_DRA_SEED || scene->seed > LAST_DRA_SEED)
 		return;
+	if (scene->seed >= FIRST_REFUSAL_SEED)
+		add_refusal(scene);
 	scene->has_dra_gpus = scene->seed % 3 != 0;
 	scene->has_dra_adapters = scene->seed % 3 != 1;
 	for (int i = 0; i < MAX_NODES && scene->has_dra_adapters; i++) {

@@ -409,6 +409,10 @@ void check_bind(struct pod *pod, int node)
 	pod->may_have_passed = may_pass(&layout, pod, node);
 	if (!is_isolated(&layout, pod, node))
 		violate("isolation", pod, "shares n%d with another trust domain", node);
+	if (has_resource_claim(pod->spec) && world.now_ms < world.refuses_dra_ms &&
+	    pod->created_ms > world.refused_dra_ms)
+		violate("unchecked-claim", pod, "is bound to n%d while a DRA kind is refused",
+			node);
 	if (!may_use_node(pod->spec->tenant, node))
 		violate("node-pool", pod, "may not use n%d", node);
 	if (is_calm_since(world.now_ms) && !is_within_ceilings(&layout, pod, node))

@@ -47,7 +47,7 @@ static const char *const faults[] = {
     "DELETE_POD", "DELETE_WORKLOAD", "FORCE_DELETE", "CORDON",     "DRAIN",          "LOSE_NODE",
     "EDIT_QUOTA", "GRANT",           "LATE_PODS",    "LATE_NODES", "LOSE_RESPONSES", "RESTART",
     "SLOW_API",   "RENAME",          "EDIT_DOMAIN",  "TAINT",      "MOVE",           "EDIT_POOL",
-    "EDIT_UNIT",  "LOSE_DEVICES",    "LOSE_LABELS"};
+    "EDIT_UNIT",  "REFUSE_DRA",      "LOSE_DEVICES", "LOSE_LABELS"};
 
 static const struct field scene_fields[] = {
     FIELD(scene, seed, FIXED, NULL),
