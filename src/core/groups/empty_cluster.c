@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "restored_node.h"
 #include "shikiri/core/draft.h"
 #include "shikiri/core/fit.h"
 #include "shikiri/core/gang.h"
@@ -61,8 +62,9 @@ static struct shk_mig_layout join_layouts(const struct shk_node_base *base,
 	return (struct shk_mig_layout){shk_layout_name(base->facts), {basket.items, basket.n}};
 }
 
-static const struct shk_node_base *
-restore(const struct shk_view *view, const struct shk_node_base *base, struct shk_arena *arena)
+const struct shk_node_base *shk_node_restore(const struct shk_view *view,
+					     const struct shk_node_base *base,
+					     struct shk_arena *arena)
 {
 	const struct shk_mig_pool *pool = shk_layout_pool(view, base->facts);
 	struct shk_node_facts *facts;
@@ -105,7 +107,7 @@ static struct shk_empty_cluster *build(const struct shk_view *view, int64_t now_
 		const struct shk_node_base *base = view->nodes[i]->base;
 
 		cluster->nodes[i] = (uint32_t)i;
-		shk_node_build(arena, is_restored ? restore(view, base, arena) : base,
+		shk_node_build(arena, is_restored ? shk_node_restore(view, base, arena) : base,
 			       view->tenancy, NULL, 0, &nodes[i]);
 		shk_books_node(&draft->books, nodes[i].base, +1);
 		draft->nodes[i] = &nodes[i];
