@@ -192,6 +192,15 @@ static void tell_closed_node(struct inquiry *q, struct shk_explanation *out)
 				     fault ? fault : shk_reason_row(base->fence)->code));
 }
 
+static void tell_other_pods(struct inquiry *q, bool is_refused, struct shk_explanation *out)
+{
+	inquiry_tell_sweep(q, out);
+	inquiry_tell_holds(q, out);
+	inquiry_tell_reclaim(q, out);
+	if (is_refused)
+		tell_unowned(q, out);
+}
+
 void inquiry_find_help(struct inquiry *q, struct shk_explanation *out)
 {
 	const struct shk_plight *plight = inquiry_plight_after_turns(q);
@@ -213,11 +222,8 @@ void inquiry_find_help(struct inquiry *q, struct shk_explanation *out)
 	if (is_refused && !lacks_members && !is_outranked)
 		shk_unblock(plight, q->arena, &out->unblockers);
 	tell_closed_node(q, out);
-	inquiry_tell_sweep(q, out);
-	inquiry_tell_holds(q, out);
-	inquiry_tell_reclaim(q, out);
-	if (is_refused)
-		tell_unowned(q, out);
+	if (!inquiry_is_misfit(q))
+		tell_other_pods(q, is_refused, out);
 	if (caveat && out->unblockers.n > n_earlier)
 		inquiry_note(q, out, caveat);
 	shk_cooldown_explain(q->edition, q->pod, q->arena, out);

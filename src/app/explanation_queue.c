@@ -4,11 +4,7 @@
 
 #include "shikiri/advice/unblock.h"
 #include "shikiri/base/units.h"
-#include "shikiri/core/allocator.h"
 #include "shikiri/core/group_size.h"
-#include "shikiri/core/low_ceiling.h"
-#include "shikiri/core/quota.h"
-#include "shikiri/core/subtenants.h"
 
 /* A list repeats a group's nodes for each member, which is quadratic in the group's size. */
 #define MOST_LISTED_NODES ((size_t)16)
@@ -106,70 +102,6 @@ static const char *tell_disagreement(const struct inquiry *q)
 				q->pod->group->name);
 }
 
-static int64_t count_like_members(const struct inquiry *q)
-{
-	int64_t n = 0;
-
-	for (size_t i = 0; i < q->member->entry->n_members; i++)
-		n += shk_low_ceiling_counts(q->member->claim, q->member->entry->members[i].claim);
-	return n;
-}
-
-/* What n such pods use of the unit on the node that charges least; 0 if that is within bound. */
-static int64_t need_above(const struct inquiry *q, int64_t n, const char *unit, int64_t bound)
-{
-	const struct shk_view *view = &q->edition->view;
-	const struct shk_measure measure = shk_measure_read(unit);
-	struct shk_estimate estimate = shk_estimate_new(q->member->claim, q->arena);
-	int64_t least = INT64_MAX;
-
-	for (size_t i = 0; i < view->n_nodes && least > bound; i++) {
-		int64_t parts;
-
-		shk_estimate_on(&estimate, view->nodes[i]);
-		if (!shk_estimate_price(&estimate))
-			continue;
-		parts = shk_measure_take(&measure, &estimate.alloc);
-		if (parts >= 0 && shk_muldiv(parts, n, 1, 1, &parts) && parts < least)
-			least = parts;
-	}
-	return least > bound && least < INT64_MAX ? least : 0;
-}
-
-static const char *tell_over_ceiling(const struct inquiry *q, int64_t n, struct shk_arena *arena)
-{
-	const struct shk_low_ceiling low =
-	    shk_low_ceiling_find(&q->edition->view, q->member->claim, n, q->moment.now_s, q->arena);
-	char text[2][32];
-
-	if (!low.unit)
-		return NULL;
-	return shk_arena_printf(
-	    arena, "Group %s needs at least %s %s, but the ceiling of %s %s is %s",
-	    q->member->entry->group->name, shk_parts_print(low.need, text[0], sizeof text[0]),
-	    low.unit, low.kind, low.owner, shk_parts_print(low.ceiling, text[1], sizeof text[1]));
-}
-
-const char *inquiry_group_oversize(const struct inquiry *q, struct shk_arena *arena)
-{
-	char text[2][32];
-
-	if (!q->member || !q->member->entry->group ||
-	    q->member->entry->state != SHK_ENTRY_BLOCKED ||
-	    q->member->entry->obstacle == SHK_OBSTACLE_NODES)
-		return NULL;
-	int64_t n = count_like_members(q);
-	int64_t capacity = shk_books_capacity(q->edition->view.books, "gpuEquivalents");
-	int64_t need = need_above(q, n, "gpuEquivalents", capacity);
-
-	if (need == 0)
-		return tell_over_ceiling(q, n, arena);
-	return shk_arena_printf(arena, "Group %s needs at least %s GPUs, but the cluster has %s",
-				q->member->entry->group->name,
-				shk_parts_print(need, text[0], sizeof text[0]),
-				shk_parts_print(capacity, text[1], sizeof text[1]));
-}
-
 /* What narrows the nodes of some member, apart from its GPUs and its selectors; or NULL. */
 static const char *name_other_need(const struct shk_entry *entry)
 {
@@ -194,16 +126,18 @@ static const char *name_other_need(const struct shk_entry *entry)
 static const char *tell_misfit(const struct inquiry *q)
 {
 	const struct shk_pod_group *group = q->pod->group;
-	const char *oversize = inquiry_group_oversize(q, q->arena);
 	const char *need = q->member ? name_other_need(q->member->entry) : NULL;
+	enum shk_obstacle delay = q->member ? q->member->entry->obstacle : SHK_OBSTACLE_NONE;
 	const char *text =
-	    shk_arena_printf(q->arena, "Group %s does not fit as a whole", group->name);
+	    q->obstacle
+		? q->obstacle->text
+		: shk_arena_printf(q->arena, "Group %s does not fit as a whole", group->name);
 
-	if (oversize)
-		return oversize;
-	if (q->member && q->member->entry->obstacle)
-		return shk_arena_printf(q->arena, "%s, because %s", text,
-					shk_obstacle_text(q->member->entry->obstacle));
+	if (inquiry_is_misfit(q))
+		return text;
+	/* The queue's trial is greedy, so it does not prove that the group can never fit. */
+	if (!q->obstacle && delay && delay != SHK_OBSTACLE_LASTING)
+		return shk_arena_printf(q->arena, "%s, because %s", text, shk_obstacle_text(delay));
 	if (q->member)
 		text = shk_arena_printf(q->arena, "%s. It needs GPUs and quota for %zu %s at once",
 					text, q->member->entry->n_members,
@@ -246,15 +180,18 @@ static const char *tell_missing_setting(const struct inquiry *q)
 static const char *tell_outlook(const struct inquiry *q)
 {
 	const struct shk_entry *entry = q->member && q->pod->group ? q->member->entry : NULL;
+	struct shk_group_size size;
 
 	if (!entry || entry->is_forming ||
 	    (entry->state != SHK_ENTRY_INCOMPLETE && !entry->obstacle))
 		return NULL;
-	if (shk_group_size_of(&q->edition->view, q->pod).n_to_train > 0 &&
-	    shk_pod_group_may_fall_back(q->pod->group))
-		return "PET_NNODES says that the pods cannot work apart, so the job is never "
-		       "split. If they can, opt out with the annotation "
-		       "shikiri.dev/pod-group-size: \"1\" in its pod templates";
+	size = shk_group_size_of(&q->edition->view, q->pod);
+	if (size.n_to_train > 0 && shk_pod_group_may_fall_back(q->pod->group))
+		return size.n_unschedulable > 0 || inquiry_has_faulty_member(q)
+			   ? NULL /* Opting out would start only the sound pods. */
+			   : "PET_NNODES says that the pods cannot work apart, so the job is never "
+			     "split. If they can, opt out with the annotation "
+			     "shikiri.dev/pod-group-size: \"1\" in its pod templates";
 	return entry->obstacle ? "If that lasts for queue.reserveAfter, the pods are scheduled "
 				 "one by one"
 			       : NULL;
@@ -292,7 +229,7 @@ const char *inquiry_group_warning(const struct inquiry *q)
 	       "from the JobSet, or from the TrainJob's runtime";
 }
 
-const char *inquiry_group_obstacle(const struct inquiry *q)
+const char *inquiry_group_note(const struct inquiry *q)
 {
 	for (size_t i = 0; q->member && i < q->member->entry->n_members; i++) {
 		const struct shk_member *member = &q->member->entry->members[i];
@@ -444,7 +381,7 @@ struct shk_queue_status inquiry_queue_status(const struct inquiry *q, bool is_in
 	const struct shk_pod_group *group =
 	    shk_pod_is_grouped(&q->edition->view, q->pod) ? q->pod->group : NULL;
 	struct shk_queue_status status = {.group = group && *group->name ? group->name : NULL};
-	const char *oversize = inquiry_group_oversize(q, arena);
+	const char *misfit = inquiry_group_misfit(q, is_in_list);
 
 	if (!q->member)
 		return status;
@@ -454,10 +391,10 @@ struct shk_queue_status inquiry_queue_status(const struct inquiry *q, bool is_in
 	if (q->member->entry->state == SHK_ENTRY_BACKOFF ||
 	    (q->member->entry->state == SHK_ENTRY_BLOCKED && q->member->entry->is_refused))
 		status.behind = "lapsedTurn";
-	else if (q->member->entry->state == SHK_ENTRY_BLOCKED && !oversize)
+	else if (q->member->entry->state == SHK_ENTRY_BLOCKED && !misfit)
 		status.behind = causes[q->member->entry->behind].name;
-	status.message =
-	    oversize && !q->member->entry->is_stalled ? oversize : tell_queue(q, arena);
+	status.message = misfit && !q->member->entry->is_stalled ? shk_arena_strdup(arena, misfit)
+								 : tell_queue(q, arena);
 	list_reserved_nodes(q, is_in_list, arena, &status);
 	return status;
 }

@@ -6,7 +6,8 @@
 #include "shikiri/base/sort.h"
 #include "shikiri/core/gang.h"
 
-#define MOST_DOMAIN_WORK INT64_C(1000000) /* node checks in one plan, in search of domains */
+#define MOST_DOMAIN_WORK   INT64_C(1000000) /* node checks in one plan, in search of domains */
+#define MOST_OBSTACLE_WORK INT64_C(1000000) /* Beyond this, a group gets one member's reason. */
 
 struct member {
 	const struct shk_pod *pod;
@@ -29,8 +30,9 @@ struct plan_group {
 	const struct shk_plan_pod *stuck;
 	size_t n_spare; /* pods behind the n members, that wait until those have started */
 	uint32_t first_wave;
-	int64_t size;           /* as declared */
-	const char *running_on; /* the node of a running member, or NULL */
+	int64_t size;                       /* as declared */
+	const char *running_on;             /* the node of a running member, or NULL */
+	struct shk_group_obstacle obstacle; /* It is found only if the group is rejected. */
 	bool disagrees;
 	bool is_planned;
 };
@@ -282,6 +284,45 @@ static void reject(struct planner *planner, const struct plan_group *group, enum
 	}
 }
 
+/* The draft changes with each pod of the manifests, so groups cannot share these obstacles. */
+static struct shk_group_obstacles *open_obstacles(struct planner *planner, struct shk_arena *arena)
+{
+	planner->obstacle_work += (int64_t)planner->draft.view.n_nodes;
+	return shk_group_obstacles_new(&planner->draft.view, planner->moment.now_s, arena);
+}
+
+static struct shk_pending_group admit_members(struct planner *planner,
+					      const struct plan_group *group)
+{
+	const struct shk_claim **members =
+	    SHK_NEW_ARRAY(planner->arena, group->n, const struct shk_claim *);
+
+	for (size_t i = 0; i < group->n; i++)
+		members[i] = shk_planner_admit(planner, group->members[i].pod);
+	return (struct shk_pending_group){group->first->group, members, group->n};
+}
+
+static void find_obstacle(struct planner *planner, struct plan_group *group)
+{
+	struct shk_arena scratch = {0};
+	struct shk_pending_group pending;
+
+	if (planner->obstacle_work > MOST_OBSTACLE_WORK)
+		return;
+	pending = admit_members(planner, group);
+	group->obstacle = shk_group_obstacle_find(open_obstacles(planner, &scratch), &pending);
+	group->obstacle.text = shk_arena_strdup(planner->arena, group->obstacle.text);
+	planner->obstacle_work += group->obstacle.work;
+	shk_arena_fini(&scratch);
+}
+
+/* Returns the group's obstacle if that says more than the member's reason and its text. */
+static const char *tell_obstacle(const struct plan_group *group, enum shk_reason own,
+				 const char *text)
+{
+	return shk_group_obstacle_replaces(&group->obstacle, own) ? group->obstacle.text : text;
+}
+
 /* The group's own members fill the nodes that it can use, so the cause is often on the others. */
 static const char *list_other_reasons(const struct shk_plan_pod *row, struct shk_arena *arena)
 {
@@ -306,13 +347,14 @@ static void reject_for_member(struct planner *planner, const struct plan_group *
 	bool lacks_room =
 	    !planner->draft.view.not_ready &&
 	    (row.outcome == SHK_OUTCOME_NO_FIT || row.outcome == SHK_OUTCOME_QUOTA_EXCEEDED);
+	const char *text = shk_arena_printf(
+	    planner->arena, "only %zu of %zu pods of group %s fit; %s gets %s%s%s%s",
+	    trial->most_placed, group->n, group->first->group->name, row.name,
+	    shk_reason_row(row.reason)->code, row.detail[0] ? ": " : "", row.detail,
+	    list_other_reasons(&row, planner->arena));
 
 	reject(planner, group, lacks_room ? SHK_REASON_GROUP_DOES_NOT_FIT : row.reason, row.outcome,
-	       shk_arena_printf(planner->arena,
-				"only %zu of %zu pods of group %s fit; %s gets %s%s%s%s",
-				trial->most_placed, group->n, group->first->group->name, row.name,
-				shk_reason_row(row.reason)->code, row.detail[0] ? ": " : "",
-				row.detail, list_other_reasons(&row, planner->arena)));
+	       tell_obstacle(group, row.reason, text));
 }
 
 /* Returns whether the group has its verdict. */
@@ -358,14 +400,17 @@ static void place_or_reject(struct trial *trial)
 	}
 	if (fits || (require_topology(trial) && place_by_reclaim(trial)))
 		return;
+	find_obstacle(planner, trial->group);
 	if (!has_room) {
 		reject_for_member(planner, trial->group, trial);
 		return;
 	}
 	reject(planner, trial->group, SHK_REASON_GROUP_DOES_NOT_FIT, SHK_OUTCOME_NO_FIT,
-	       shk_arena_printf(planner->arena,
-				"the pods of group %s do not fit on nodes with one value of %s",
-				declared->name, declared->topology));
+	       tell_obstacle(
+		   trial->group, SHK_REASON_GROUP_DOES_NOT_FIT,
+		   shk_arena_printf(planner->arena,
+				    "the pods of group %s do not fit on nodes with one value of %s",
+				    declared->name, declared->topology)));
 }
 
 static void place_group_with_reclaim(struct planner *planner, struct plan_group *group)
@@ -492,12 +537,27 @@ static void advise(struct planner *planner, const struct plan_group *group, bool
 	}
 }
 
+static bool has_faulty_member(struct planner *planner, const struct plan_group *group)
+{
+	const struct shk_pending_group pending = admit_members(planner, group);
+	struct shk_arena scratch = {0};
+	bool is_faulty = planner->obstacle_work > MOST_OBSTACLE_WORK ||
+			 shk_group_has_faulty_member(open_obstacles(planner, &scratch), &pending);
+
+	shk_arena_fini(&scratch);
+	return is_faulty;
+}
+
+/* The census's trial is greedy, so only the group's own obstacle proves that it can never fit. */
 static void explain_obstacle(struct planner *planner, const struct plan_group *group,
 			     const char *workload, enum shk_obstacle obstacle)
 {
 	bool is_torchrun = shk_group_size_of(&planner->draft.view, group->first).n_to_train > 0;
+	bool is_lasting = obstacle == SHK_OBSTACLE_LASTING;
 
-	if (obstacle == SHK_OBSTACLE_LASTING && !could_run_in_part(planner, group))
+	/* Opting out would start only the sound pods. */
+	if ((is_lasting && group->obstacle.kind != SHK_GROUP_OBSTACLE_LASTING) ||
+	    ((is_lasting || is_torchrun) && has_faulty_member(planner, group)))
 		return;
 	shk_planner_caveat(planner, SHK_CAVEAT_WARNING "%s: it waits as a whole, because %s; %s",
 			   workload, shk_obstacle_text(obstacle),
@@ -532,8 +592,6 @@ static bool warn_of_start(struct planner *planner, const struct plan_group *grou
 		shk_planner_caveat(planner, SHK_CAVEAT_WARNING "%s: %s", workload, warning);
 	if (count->fallback)
 		explain_fallback(planner, group, workload, count->fallback);
-	else if (count->obstacle)
-		explain_obstacle(planner, group, workload, count->obstacle);
 	if (late)
 		shk_planner_caveat(
 		    planner,
@@ -617,6 +675,11 @@ static void plan_members(struct planner *planner, struct plan_group *group)
 		group->n = (size_t)count.n_missing; /* the others are single pods */
 		place_group_with_reclaim(planner, group);
 		plan_topology(planner, group, &count);
+		if (count.obstacle && !count.fallback)
+			explain_obstacle(
+			    planner, group,
+			    origin_of(planner, (size_t)(group - planner->groups))->workload,
+			    count.obstacle);
 	}
 }
 

@@ -7,6 +7,7 @@
 #include "shikiri/core/entitlement.h"
 #include "shikiri/core/gang.h"
 #include "shikiri/core/group_census.h"
+#include "shikiri/core/group_obstacle.h"
 #include "shikiri/core/group_size.h"
 #include "shikiri/core/reclaim.h"
 #include "shikiri/dryrun/manifest.h"
@@ -46,6 +47,7 @@ struct planner {
 	const struct shk_verdict *placed; /* of the node on which the latest GPU pod was placed */
 	int64_t topology_work;
 	int64_t domain_work;
+	int64_t obstacle_work;
 	bool passes_no_reservation; /* whatever the guarantee */
 	bool is_in_group;           /* the current pod: nothing is evicted for it alone */
 	enum shk_entitlement group_entitlement; /* then that of all members together */

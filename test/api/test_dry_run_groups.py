@@ -72,6 +72,11 @@ def test_an_incomplete_group_is_counted(predict: Predict) -> None:
 def test_a_group_over_its_ceiling_leaves_the_quota_to_others(predict: Predict) -> None:
     report = predict([node("a"), node("b")], items(job(3, "3"), shapes.pod("p", {GPU: 4})), CEILING)
     assert codes(report) == ["GroupDoesNotFit"] * 3 + ["Fits"] and report["verdict"] == "QuotaExceeded"
+    assert report["pods"][0]["detail"] == "Group Job/train needs at least 6 gpuEquivalents, but the ceiling of tenant vision is 4"
+
+
+def test_a_group_that_only_lacks_room_now_is_counted(predict: Predict) -> None:
+    report = predict([node("a"), node("b"), shapes.pod("p", {GPU: 4}, nodeName="b")], job(3, "3"))
     assert "only 2 of 3 pods of group Job/train fit" in report["pods"][0]["detail"]
 
 

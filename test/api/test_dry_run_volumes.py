@@ -86,7 +86,9 @@ def test_an_unknown_claim_excludes_nothing_and_gets_a_caveat(predict, cluster, m
 
 
 def test_a_group_that_fills_its_zone_is_told_why_the_other_is_unusable(predict):  # noqa: F811
-    report = predict(CLUSTER, job(9, "9", gpus=1, volumes=mounts("in-a")))
+    report = predict(CLUSTER, job(5, "5", gpus=1, volumes=mounts("in-a")))
+    assert "too few nodes suit its pod train-0 (VolumeNodeConflict)" in report["pods"][0]["detail"]
+    report = predict([*CLUSTER, running("busy", {GPU: 1}, "a")], job(4, "4", gpus=1, volumes=mounts("in-a")))
     assert report["pods"][0]["detail"].endswith("; other nodes: VolumeNodeConflict")
 
 

@@ -53,7 +53,7 @@ def test_a_min_runtime_comes_first_with_its_band(make_daemon):
 @pytest.mark.parametrize("pods, headline", [
     ([cpu(pod("l", "p", 1), 64), pod("b", "x", 4, "n1"), pod("b", "y", 4, "n2")],
      "The pod requests 64 CPU cores, and the largest node with its GPUs has 16"),
-    ([cpu(one, 10) for one in group("l", 3, 1)], "Enough GPUs are free, but their nodes lack CPU"),
+    ([*(cpu(one, 10) for one in group("l", 2, 1)), cpu(pod("l", "own", 1, "n1"), 10)], "Enough GPUs are free, but their nodes lack CPU"),
     ([cpu(pod("l", "p", 2), 10), pod("b", "x", 3, "n1"), cpu(pod("l", "own", 1, "n1"), 10), pod("l", "full", 4, "n2")],
      "The nodes would lack CPU even if the borrowers left"),
 ], ids=["too large", "group", "lender"])

@@ -88,7 +88,7 @@ def workers_of_a_leader():
 
 
 @pytest.mark.parametrize("items, name, words", [
-    (rdma_on_one_node(), "x", "Its members also need rdma/ib"),
+    (rdma_on_one_node(), "x", "On b: its request exceeds the node's allocatable rdma/ib"),
     (members_with("in-a", "absent"), "x", "Its members also need nodes that can mount their volumes"),
     (workers_of_a_leader(), "y", "Its members also need nodes that satisfy their pod affinity"),
     (workers_of_a_leader(), "x", "The pod's affinity matches y, a member of its group that is Pending too"),

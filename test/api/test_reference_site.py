@@ -118,8 +118,8 @@ def test_the_list_of_waiting_pods_says_what_closes_the_gpu_nodes(make_daemon, sp
     assert row["headline"].startswith("The pod needs a node like c,") and words in row["headline"]
 
 
-@pytest.mark.parametrize("running, is_kept", [([], True), ([pod("team-b", "own", 4, "h100-2")], False)])
-def test_a_group_is_told_that_free_gpus_are_kept(make_daemon, running, is_kept):
+@pytest.mark.parametrize("running", [[], [pod("team-b", "own", 4, "h100-2")]])
+def test_a_group_is_told_that_gpus_are_always_kept(make_daemon, running):
     daemon = start(make_daemon, [*running, *(pod("team-a", f"p{i}", 8, group=("train", 2)) for i in range(2))])
     row, _ = waiting(daemon, "p0", "p1")
-    assert row["code"] == "GroupDoesNotFit" and ("kept for guarantees" in row["detail"]) == is_kept
+    assert row["code"] == "GroupDoesNotFit" and row["headline"].endswith("empty cluster, because GPUs are kept for other tenants' guarantees")
