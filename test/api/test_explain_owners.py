@@ -50,6 +50,8 @@ def test_an_odd_kind_reaches_no_command(town, kind):
 @pytest.mark.parametrize("sizes", [[4], [2, 2]])
 def test_a_stalled_rollout_is_named(town, sizes, quota):
     old = [replica(running(f"old-{i}", {GPU: size}, "a")) for i, size in enumerate(sizes)]
+    for one in old:
+        one["status"] = {"phase": "Running", "conditions": [{"type": "Ready", "status": "True"}]}
     found = advice(town, [node()], [*old, replica(pod({GPU: 4}), revision="bbb")], quota)
     assert "rollout of Deployment web" in found[0]["text"] and "jobs.md#if-a-rollout-waits" in found[0]["text"]
     assert "may take its GPUs" in found[0]["text"] and found[0]["command"] == KUBECTL + "edit deployment web"

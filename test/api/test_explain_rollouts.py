@@ -10,7 +10,8 @@ from test_dry_run_decisions import CEILING, GPU, node, pod, replica
 from test_explain_owners import argo, ray, service, terminating
 from town import MINE, documents, labelled
 
-STUCK = "GPUs that its old pods hold"
+STUCK = "waits for GPUs that its old pods hold"
+UNREADY = "is not complete, and its pod %s is not ready"
 CRASHES = {"restartCount": 5, "state": {"waiting": {"reason": "CrashLoopBackOff"}}}
 
 
@@ -30,22 +31,22 @@ def roll_out(town, others, quota=None, **spec):
 
 @pytest.mark.parametrize("quota", [None, CEILING], ids=["full", "ceiling"])
 @pytest.mark.parametrize("others, cause", [
-    pytest.param([bound("new", "bbb", False)], "a pod to start: new is not ready", id="loads"),
-    pytest.param([bound("new", "bbb", False, CRASHES)], "a pod to start: new is not ready", id="crashes"),
-    pytest.param([terminating(bound("last", "aaa"))], "a pod to stop: last is terminating", id="terminates"),
+    pytest.param([bound("new", "bbb", False)], UNREADY % "new", id="loads"),
+    pytest.param([bound("new", "bbb", False, CRASHES)], UNREADY % "new", id="crashes"),
+    pytest.param([terminating(bound("last", "aaa"))], "waits for a pod to stop: last is terminating", id="terminates"),
     pytest.param([terminating(bound("last", "aaa")), bound("y", "bbb", False), bound("x", "bbb", False)],
-                 "a pod to start: x is not ready", id="several"),
-    pytest.param([bound("new", "bbb", False), service("other", 1)], "a pod to start: new is not ready", id="beside a service"),
+                 UNREADY % "x", id="several"),
+    pytest.param([bound("new", "bbb", False), service("other", 1)], UNREADY % "new", id="beside a service"),
+    pytest.param([bound("broken", "aaa", False)], UNREADY % "broken", id="an unready old pod"),
     pytest.param([], STUCK, id="stuck"),
     pytest.param([bound("new", "bbb")], STUCK, id="stuck halfway"),
-    pytest.param([bound("broken", "aaa", False)], STUCK, id="an unready old pod"),
     pytest.param([bound("new", "bbb", False, deployment="api")], STUCK, id="another Deployment"),
     pytest.param([bound("new", "bbb", False, ns="nlp")], STUCK, id="another namespace")])
 def test_the_cause_is_named(town, others, cause, quota):
     here = roll_out(town, others, quota)
     here.add(shapes.pod("unrelated", {GPU: 1}, nodeSelector={"pool": "own"}))
     told = here.explain("p")
-    assert told["headline"] == f"The rollout of Deployment web waits for {cause}"
+    assert told["headline"] == f"The rollout of Deployment web {cause}"
     assert "docs/guide/jobs.md#if-a-rollout-waits" in told["detail"] and not re.search("maxUnavailable|Recreate", str(told))
     assert any(fix["kind"] not in ("waitFor", "grant") for fix in told["unblockers"]) == (cause == STUCK)
     assert [row["name"] for row in here.daemon.admin.get(API + "/waiting").json()["items"] if row["headline"] == told["headline"]] == ["p"]
@@ -101,15 +102,16 @@ def test_another_kind_may_need_all_its_new_pods(town, make):
     assert town([node()], documents(), pods).explain("p")["headline"].endswith(STUCK)
 
 
-@pytest.mark.parametrize("revision", ["aaa", "bbb"], ids=["replaces an old pod", "is new"])
-@pytest.mark.parametrize("is_loaded", [True, False])
-def test_a_crash_is_named_although_old_pods_are_replaced(make_daemon, revision, is_loaded):
-    pods = [bound("ancient", "000", False), bound("old", "aaa"), bound("new", "bbb", False, CRASHES),
-            bound("replacement", "aaa", is_loaded), replica(pod(), revision=revision)]
-    for day, one in enumerate(pods, 1):
+@pytest.mark.parametrize("revision", ["aaa", "bbb"])
+@pytest.mark.parametrize("days", [(1, 2, 3), (2, 1, 3), (1, 3, 2), (3, 2, 1)], ids=str)
+def test_the_ages_of_the_pods_do_not_change_the_answer(make_daemon, revision, days):
+    """After `rollout undo`, the new revision has the oldest pods, and the crashed pod will never start."""
+    pods = [bound("good", "aaa"), bound("crashed", "bbb", False, CRASHES), replica(pod(), revision=revision)]
+    for day, one in zip(days, pods, strict=True):
         one["metadata"]["creationTimestamp"] = f"2026-01-0{day}T00:00:00Z"
-    told = make_daemon([node(), *pods], documents()).admin.get(f"{API}/pods/{MINE}/p/explanation").json()
-    assert told["headline"].endswith("new is not ready") and told["unblockers"] == []
+    daemon = make_daemon([node(), service("other", 2), *pods], documents())
+    told = daemon.admin.get(f"{API}/pods/{MINE}/p/explanation").json()
+    assert told["headline"] == "The rollout of Deployment web " + UNREADY % "crashed" and told["unblockers"] == []
 
 
 def test_a_terminating_pod_is_named_while_eviction_is_on(world):
@@ -129,5 +131,5 @@ def test_an_unready_member_may_be_waiting_for_the_pending_one(town, group, is_te
         one["metadata"].setdefault("annotations", {})["shikiri.dev/pod-group-size"] = "2" if may_wait else "1"
     pods = [*(bound(f"old-{i}", "aaa") for i in range(3)), terminating(new) if is_terminating else new, pending]
     told = town([node()], documents(), pods).explain("p")
-    assert ": new is " in told["headline"] and ("new may be waiting for p, which is in its group" in told["detail"]) == may_wait
+    assert " new is " in told["headline"] and ("new may be waiting for p, which is in its group" in told["detail"]) == may_wait
     assert all(fix["kind"] == "waitFor" for fix in told["unblockers"])

@@ -156,7 +156,8 @@ def test_kept_gpus_are_available_beside_another_tenants_reservation(world):
 @pytest.mark.parametrize("quota", [{}, {GPU: {"ceiling": 8}}], ids=["busy", "ceiling"])
 def test_a_rollout_that_waits_for_its_old_pod_is_named(world, quota):
     spec = {"schedulerName": "shikiri", "nodeSelector": {"kubernetes.io/hostname": "cards-a"}}
-    world.api.create(replica(shapes.pod("old", {GPU: 8}, "nlp", nodeName="cards-a")))
+    old = replica(shapes.pod("old", {GPU: 8}, "nlp", nodeName="cards-a"))
+    world.api.create({**old, "status": {"phase": "Running", "conditions": [{"type": "Ready", "status": "True"}]}})
     world.api.create(replica(shapes.pod("new", {GPU: 8}, "nlp", **spec), revision="bbb"))
     world.daemon(args=ON, documents=tenant("nlp", namespaces=["nlp"], quota=quota)).start()
     eventually(lambda: "The rollout of Deployment web waits" in str(status(world, "nlp")["pendingWorkloads"]), "the message")
