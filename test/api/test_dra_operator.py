@@ -26,17 +26,21 @@ def claiming(daemon, count):
     return pod
 
 
-@pytest.mark.parametrize("more, unit, advised", [
-    ([], f"{GPU}/H100", "gpuEquivalents/H100"), ([], GPU, "gpuEquivalents"), ([], f"{GPU}/A100", None),
-    ([], "nvidia.com/mig-1g.10gb", None), (SLICED, "nvidia.com/mig-1g.10gb", None),
-    (SLICED, f"{GPU}/H100", None),
-    ([shapes.time_sliced("other", product="NVIDIA-L4")], f"{GPU}/H100", "gpuEquivalents/H100"),
+@pytest.mark.parametrize("more, unit, blamed", [
+    ([], f"{GPU}/H100", shapes.DRIVER), ([], GPU, shapes.DRIVER), ([], f"{GPU}/A100", None),
+    ([], "nvidia.com/mig-1g.10gb", None), (SLICED, "nvidia.com/mig-1g.10gb", MIG),
+    (SLICED, f"{GPU}/H100", shapes.DRIVER),
+    ([shapes.time_sliced("other", product="NVIDIA-L4")], f"{GPU}/H100", shapes.DRIVER),
     ([shapes.cards("plugin")], f"{GPU}/H100", None),
     ([shapes.cards("plugin", 8, shapes.A100)], f"{GPU}/A100", None),
 ])
-def test_the_warning_names_the_unit_that_works(make_daemon, more, unit, advised):
+def test_the_warning_names_the_cause_and_chooses_no_unit(make_daemon, more, unit, blamed):
+    """A guarantee that moves to a wider unit can cap the tenant's other guarantees."""
     warnings = limit(make_daemon(OPERATOR + more, None), unit)
-    assert f"use the unit {advised} instead" in warnings if advised else "use the unit" not in warnings
+    cause = (f"the DeviceClass {blamed} has no extendedResourceName, so its devices count as "
+             f"deviceclass.resource.kubernetes.io/{blamed}; see docs/reference/dra.md#charging")
+    assert cause in warnings if blamed else "extendedResourceName" not in warnings
+    assert "use the unit" not in warnings
 
 
 def test_a_device_class_with_a_resource_name_is_not_blamed(make_daemon):
@@ -45,7 +49,7 @@ def test_a_device_class_with_a_resource_name_is_not_blamed(make_daemon):
     assert "limits nothing" in warnings and "DeviceClass" not in warnings
 
 
-def test_that_unit_guarantees_and_limits(make_daemon):
+def test_a_general_unit_guarantees_and_limits(make_daemon):
     daemon = make_daemon(OPERATOR, None)
     assert limit(daemon, "gpuEquivalents/H100") == ""
     assert [claiming(daemon, count)["quotaClass"] for count in (4, 5)] == ["guaranteed", "borrowed"]
