@@ -451,8 +451,9 @@ enum shk_status infer_pods(const char *path, struct expansion *x)
 	struct inference in = {.x = x,
 			       .gpu_kind = gpu_kind_find(object->group, object->kind),
 			       .counts.least = INT32_MAX};
-	enum found found =
-	    visit(&in, (struct scope){.spot = object->spot, .value = object->value, .count = 1});
+	enum found found = visit(
+	    &in,
+	    (struct scope){.spot = object->spot, .value = object->value, .count = 1, .copies = 1});
 	enum shk_status status = in.status;
 
 	if (!status && !in.doubt && found == FOUND_GPUS)

@@ -17,6 +17,7 @@ struct scope {
 	const char *key;        /* of the value, or of its list */
 	const char *role;       /* or NULL */
 	int64_t count;
+	int64_t copies;           /* No replicas further down can override this factor of count. */
 	bool is_counted;          /* the path states a number of replicas */
 	const struct spot *step;  /* a list or kind that needs such a number; or NULL */
 	const struct spot *doubt; /* a field on the path that cannot be interpreted; or NULL */

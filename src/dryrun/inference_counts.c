@@ -23,6 +23,8 @@ static const char *const machine_kinds[] = {"Cluster", "ControlPlane", "Instance
 static const char *const role_lists[] = {"cliques",  "components", "roles",
 					 "services", "Specs",      NULL};
 
+/* These keys may hold a number of pods, but longer ones such as migSlices do not. */
+static const char *const count_keys[] = {"numslices", "size", "slices", NULL};
 /* The ends of keys that may hold a number of pods. */
 static const char *const count_suffixes[] = {"clustersize",
 					     "completions",
@@ -106,6 +108,12 @@ static const char *machine_count_key(const json_t *machine)
 	return member_at(machine, "instanceCount") ? "instanceCount" : "count";
 }
 
+/* A DisaggregatedSet runs one copy of all its roles for each of its slices. */
+static bool has_sliced_roles(const json_t *object)
+{
+	return member_at(object, "slices") && json_is_array(member_at(object, "roles"));
+}
+
 /* For "workerTemplate", "Template" and "Replicas" it is the member "workerReplicas"; or NULL. */
 static const char *sibling_key(const json_t *object, const char *key, const char *suffix,
 			       const char *other, char out[KEY_SIZE])
@@ -144,6 +152,7 @@ static bool is_counted(const struct spot *spot, const json_t *object, const char
 
 	return strcmp(key, own) == 0 || strcmp(key, "minReplicas") == 0 ||
 	       strcmp(key, "podGroupSize") == 0 || strcmp(key, "numOfHosts") == 0 ||
+	       (strcmp(key, "slices") == 0 && has_sliced_roles(object)) ||
 	       (strcmp(key, "size") == 0 && is_leader_group(spot, object)) ||
 	       (strcmp(key, "leaderWorkerSet") == 0 && has_size_beside_template(object)) ||
 	       sibling_key(object, key, "Replicas", "Template", sibling) ||
@@ -208,12 +217,23 @@ static void count_replicas(struct scope *scope)
 	scope->is_counted |= read_count(scope, scope->spot, object, "minReplicas", &least);
 	(void)read_count(scope, scope->spot, object,
 			 strcmp(key, "parallelism") == 0 ? "completions" : "maxReplicas", &most);
-	if (scope->count > 1 && replicas > 1 && !is_multiplier(scope, key))
+	if (scope->count > scope->copies && replicas > 1 && !is_multiplier(scope, key))
 		scope->doubt = spot_new_key(scope->spot, key);
 	if (most > 0 && replicas > most)
 		replicas = most;
 	multiply(scope, replicas > least ? replicas : least);
 	multiply(scope, read_group_size(scope));
+}
+
+static void count_slices(struct scope *scope)
+{
+	int64_t slices = 1;
+
+	(void)read_count(scope, scope->spot, scope->value, "slices", &slices);
+	if (slices < 1 || scope->count > 1)
+		scope->doubt = spot_new_key(scope->spot, "slices");
+	scope->copies = slices;
+	multiply(scope, slices);
 }
 
 void scope_count(struct scope *scope)
@@ -225,6 +245,8 @@ void scope_count(struct scope *scope)
 	if (matches_any(kind, shk_str_ends, descriptive_kinds))
 		scope->step = spot_new_key(scope->spot, "kind");
 	count_replicas(scope);
+	if (has_sliced_roles(scope->value))
+		count_slices(scope);
 }
 
 bool kind_creates_machines(const char *kind)
@@ -281,8 +303,8 @@ static bool exceeds(const char *name, const json_t *value, int64_t least)
 	/* A size with a unit is storage. */
 	if (strcmp(name, "size") == 0 && !json_is_number(value))
 		return false;
-	if (shk_str_starts(name, "max") ||
-	    (strcmp(name, "size") != 0 && !matches_any(name, shk_str_ends, count_suffixes)))
+	if (shk_str_starts(name, "max") || (!matches_any(name, shk_str_equals, count_keys) &&
+					    !matches_any(name, shk_str_ends, count_suffixes)))
 		return false;
 	return amount_read(value, &n) && n > (shk_str_starts(name, "min") ? least : 1);
 }

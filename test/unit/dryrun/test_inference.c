@@ -18,6 +18,8 @@
 #define KAITO(fields)    OBJECT("kaito.sh/v1beta1", "Workspace", fields)
 #define TWO_GPU_VM       "instanceType: Standard_NC48ads_A100_v4"
 #define DEVICES(device)  NIM("NIMService", "draResources: [{claimCreationSpec: {devices: [" device "]}}]")
+#define ROLE(name, replicas, size) \
+	"{name: " #name ", spec: {replicas: " #replicas ", leaderWorkerTemplate: {size: " #size ", workerTemplate: " TEMPLATE(4) "}}}"
 
 struct example {
 	const char *text;
@@ -71,6 +73,14 @@ static const struct example inferred[] = {
 	 "w-a-0=1 w-a-worker-0=2 w-a-worker-1=2"},
 	{SPEC("entryTemplate: " TEMPLATE(1) ", workerReplicas: 0, workerTemplate: " TEMPLATE(2)), "w-0=1"},
 
+	/* A DisaggregatedSet has a copy of every role in each slice. */
+	{SPEC("slices: 2, roles: [" ROLE(a, 1, 1) ", " ROLE(b, 1, 1) "]"), "w-a-0=4 w-a-1=4 w-b-0=4 w-b-1=4"},
+	{SPEC("slices: 2, roles: [" ROLE(a, 2, 1) ", " ROLE(b, 1, 2) "]"),
+	 "w-a-0=4 w-a-1=4 w-a-2=4 w-a-3=4 w-b-0=4 w-b-1=4 w-b-2=4 w-b-3=4"},
+	{SPEC("slices: 1, roles: [" ROLE(a, 2, 1) "]"), "w-a-0=4 w-a-1=4"},
+	{SPEC("slices: null, roles: [" ROLE(a, 2, 1) "]"), "w-a-0=4 w-a-1=4"},
+	{SPEC("migSlices: 7, " POD(1)), "w-0=1"},
+
 	/* An embedded object of a known kind. */
 	{SPEC("components: [{podSets: [{replicas: 2}], template: {apiVersion: kubeflow.org/v1, kind: PyTorchJob, "
 	      "metadata: {name: e, labels: {a: b}}, spec: {pytorchReplicaSpecs: {Worker: {replicas: 2, " POD(1) "}}}}}]"),
@@ -100,6 +110,12 @@ static const struct example refused[] = {
 	{SPEC("cliques: [{" POD(1) "}], scalingGroups: [{replicas: 2}]"), "but spec.scalingGroups"},
 	{SPEC("job: {parallelism: 4}, manager: {" POD(1) "}"), "but spec.job"},
 	{SPEC("count: 2, labelSelector: {}, " POD(1)), "but spec.count"},
+	{SPEC("slices: 2, " POD(1)), "but spec.slices"},
+	{SPEC("numSlices: 2, roles: [" ROLE(a, 1, 1) "]"), "but spec.numSlices"},
+	{SPEC("slices: 0, roles: [" ROLE(a, 1, 1) "]"), "but spec.slices"},
+	{SPEC("slices: '2', roles: [" ROLE(a, 1, 1) "]"), "but spec.slices"},
+	{SPEC("slices: 2, replicas: 2, roles: [" ROLE(a, 1, 1) "]"), "but spec.slices"},
+	{SPEC("slices: 2, roles: [{replicas: 2, base: {replicas: 2, " POD(1) "}}]"), "but spec.roles[0].base.replicas"},
 	{SPEC("minRunners: 4, " POD(1)), "but spec.minRunners"},
 	{SPEC("replicas: 6, base: {replicas: 2, " POD(1) "}"), "but spec.base.replicas"},
 	{SPEC("replicas: 3, componentSpecs: [{replicas: 3, " POD(1) "}]"), "but spec.componentSpecs[0].replicas"},
