@@ -494,7 +494,9 @@ const struct doctor_rule doctor_daemon_rules[] = {
     {"ExporterFailing", DOCTOR_WARNING, check_failing_exporters,
      "check dcgm-exporter on these nodes, and that NetworkPolicies let shikirid reach it"},
     {"ExporterMissing", DOCTOR_NOTE, check_missing_exporters,
-     "install dcgm-exporter, or correct " SHK_EXPORTERS_SETTING " or the node names of --dcgm-url"},
+     "install dcgm-exporter, or correct " SHK_EXPORTERS_SETTING
+     " or the node names of --dcgm-url. A list of exporters replaces the default, so name all of "
+     "yours"},
     {"CertificateEnded", DOCTOR_ERROR, check_ended, CERTIFICATE_FIX},
     {"CertificateEnding", DOCTOR_WARNING, check_ending, CERTIFICATE_FIX},
     {"ListenerPlain", DOCTOR_WARNING, check_plain,

@@ -165,7 +165,9 @@ static enum cli_exit print_values(struct cli *cli, struct shk_buf *text)
 	enum cli_exit exit = cli_read_back(cli, text, &values);
 
 	if (exit == CLI_OK && shk_value_get(values, "documents")) {
-		shk_buf_puts(&cli->out, "\n# Chart values, with bands that fit this cluster:\n");
+		shk_buf_puts(&cli->out,
+			     "\n# Chart values, with bands that fit this cluster.\n"
+			     "# If your values have documents already, add these to that list:\n");
 		shk_value_print_yaml(values, &cli->out);
 	}
 	return exit;

@@ -5,6 +5,7 @@
 
 #include "shikiri/base/sort.h"
 #include "shikiri/core/gang.h"
+#include "shikiri/core/policy_lists.h"
 
 #define MOST_DOMAIN_WORK   INT64_C(1000000) /* node checks in one plan, in search of domains */
 #define MOST_OBSTACLE_WORK INT64_C(1000000) /* Beyond this, a group gets one member's reason. */
@@ -724,7 +725,8 @@ void shk_planner_check_ray(struct planner *planner, const struct shk_plan_pod *r
 			    SHK_CAVEAT_WARNING
 			    "%s: it starts with only some of its GPU pods; if it needs "
 			    "them all, add Ray to the policy's queue.inferGroups "
-			    "(chart value policy.queue.inferGroups)",
-			    origin_of(planner, i)->workload);
+			    "(chart value policy.queue.inferGroups), so that the whole list is %s",
+			    origin_of(planner, i)->workload,
+			    shk_policy_groups_with(view->policy, SHK_GROUP_RAY, planner->arena));
 	}
 }

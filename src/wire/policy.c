@@ -9,6 +9,7 @@
 #include "shikiri/base/names.h"
 #include "shikiri/base/units.h"
 #include "shikiri/core/gpu_health.h"
+#include "shikiri/core/policy_lists.h"
 #include "shikiri/core/resource.h"
 
 #include "tree.h"
@@ -311,12 +312,6 @@ static enum shk_status read_queue_mode(const struct spot *spot, const struct fie
 	return json_is_false(value) ? SHK_OK : read_choice(spot, field, value, target);
 }
 
-/* In the order of their bits in enum shk_group_kind. */
-static const char *const group_kinds[] = {"LeaderWorkerSet", "PodGroup",   "KubeflowJob",
-					  "JobSet",          "IndexedJob", "Ray"};
-
-#define N_GROUP_KINDS (sizeof group_kinds / sizeof group_kinds[0])
-
 static enum shk_status read_group_kinds(const struct spot *spot, const struct field *field,
 					const json_t *value, void *target)
 {
@@ -330,9 +325,9 @@ static enum shk_status read_group_kinds(const struct spot *spot, const struct fi
 		struct spot here = spot_item(spot, i);
 		size_t bit = 0;
 
-		while (bit < N_GROUP_KINDS && !shk_str_equals(name, group_kinds[bit]))
+		while (bit < SHK_N_GROUP_KINDS && !shk_str_equals(name, shk_group_kind_names[bit]))
 			bit++;
-		if (bit == N_GROUP_KINDS)
+		if (bit == SHK_N_GROUP_KINDS)
 			return spot_fail(&here, "none of LeaderWorkerSet, PodGroup, KubeflowJob, "
 						"JobSet, IndexedJob and Ray");
 		*kinds |= 1U << bit;
@@ -565,9 +560,9 @@ static void put_xids(const bool *xids, struct shk_json *json, const char *key)
 static void put_group_kinds(unsigned kinds, struct shk_json *json, const char *key)
 {
 	shk_json_array(json, key);
-	for (size_t bit = 0; bit < N_GROUP_KINDS; bit++) {
+	for (size_t bit = 0; bit < SHK_N_GROUP_KINDS; bit++) {
 		if (kinds & (1U << bit))
-			shk_json_string(json, NULL, group_kinds[bit]);
+			shk_json_string(json, NULL, shk_group_kind_names[bit]);
 	}
 	shk_json_array_end(json);
 }
