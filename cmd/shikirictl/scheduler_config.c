@@ -20,7 +20,7 @@ static const struct cli_option options[] = {
     {"tls-key", 0, "FILE", "Its client key. Default: /etc/shikiri/tls/tls.key"},
     {"scheduler-name", 0, "NAME", "Name of the second scheduler. Default: shikiri-scheduler"},
     {"kubeconfig", 0, "FILE", "Default scheduler's kubeconfig (/etc/kubernetes/scheduler.conf)"},
-    {"advise", 0, NULL, "Register only an ignorable filter, for --mode advise"},
+    {"advise", 0, NULL, "Register only an ignorable filter, by default in a second scheduler"},
     {"snapshot", 0, "FILE", "With --topology default: read nodes from FILE (repeatable)"},
     {"policy", 0, "FILE", "With --snapshot: take GPU resource names from this policy"},
 };
@@ -525,7 +525,10 @@ const struct cli_verb cli_verb_scheduler_config = {
 	    "including those of the nodes, MigPools and policy in shikirid or --snapshot. It "
 	    "appends the NetworkPolicy it needs as a comment. -n "
 	    "sets the namespace of the Service and of the second scheduler's lease (default: "
-	    "shikiri-system). -o yaml and -o json omit comments.",
+	    "shikiri-system). -o yaml and -o json omit comments. "
+	    "--advise is for a shikirid in --mode advise. Without --topology default, its file is "
+	    "for a second scheduler, which the chart does not run in that mode. Do not give that "
+	    "file to the cluster's own scheduler, which would exit.",
     .examples = "scheduler-config > scheduler.yaml\n"
 		"scheduler-config --topology default --snapshot cluster.json",
     .options = options,
