@@ -1,4 +1,5 @@
 # Values for the prometheus-adapter chart: serves the pod metric gpu_utilization, in percent.
+# Copy the rule into your own rules.custom. As a second values file, this would replace that list.
 rules:
   custom:
   - seriesQuery: 'shikiri_pod_gpu_utilization_ratio{namespace!="",pod!=""}'

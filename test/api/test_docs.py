@@ -10,6 +10,7 @@ import subprocess
 import time
 
 import pytest
+import yaml
 
 import harness
 import reference_site
@@ -23,6 +24,18 @@ READS_A_PLAN = re.compile(r"shikirictl (get (waiting|reclaims|workloads)|explain
 STARTS = re.compile(r"^shikirid ((?:.*\\\n)*.*) &$", re.M)
 RESTART = "\nkill $! && wait $!\n"
 QUICK_START = "guide/quickstart.md"
+# A reader's site has documents that no page knows of.
+OWN_DOCUMENTS = """
+apiVersion: shikiri.dev/v1
+kind: TrustDomain
+metadata: {name: own-domain}
+spec: {isolation: card}
+---
+apiVersion: shikiri.dev/v1
+kind: Tenant
+metadata: {name: own-team, labels: {example.com/owner: lab}}
+spec: {namespaces: [own-team], trustDomain: own-domain, members: {users: [mia@example.com]}}
+"""
 PAGES = sorted(str(path.relative_to(DOCS)) for path in DOCS.rglob("*.md") if "\n```console\n" in path.read_text())
 
 
@@ -74,6 +87,16 @@ def check_examples(text, daemon, tmp_path, execute=run):
         assert matches(shown, printed), f"$ {command}\n{printed}"
 
 
+def site_state(daemon):
+    """Returns each field of each document, and the pods that run within a guarantee."""
+    documents = list(yaml.safe_load_all(ctl("export", server=daemon.admin.url).out))
+    assert "own-team" in [one["metadata"]["name"] for one in documents]
+    allocations = daemon.admin.get(harness.API + "/allocations").json()["items"]
+    fields = {(one["kind"], one["metadata"]["name"], key, str(value))
+              for one in documents for key, value in {**one["metadata"], **one["spec"]}.items()}
+    return fields | {(one["namespace"], one["name"]) for one in allocations if one["quotaClass"] == "guaranteed"}
+
+
 @pytest.fixture
 def checkout(tmp_path, monkeypatch):
     (tmp_path / "deploy").symlink_to(harness.ROOT / "deploy")
@@ -86,7 +109,10 @@ def checkout(tmp_path, monkeypatch):
 def test_commands_print_what_the_page_shows(page, checkout):
     text = (DOCS / page).read_text()
     with daemon_of(text, checkout) as daemon:
+        assert daemon.admin.post(harness.API + "/apply", OWN_DOCUMENTS, "application/yaml").status == 200
+        before = site_state(daemon)
         check_examples(text, daemon, checkout)
+        assert before - site_state(daemon) == set()
 
 
 @needs_fake_clock

@@ -101,3 +101,10 @@ def test_a_second_interrupt_leaves_no_cordon(tmp_path, shell):
                           env={"PATH": f"{tmp_path}:{os.defpath}"}, start_new_session=True,
                           capture_output=True, text=True, timeout=60, check=False)
     assert done.stdout.split() == ["cordoned", "uncordoned"], done
+
+
+def test_freeing_a_node_keeps_the_sites_own_cordon(tmp_path):
+    kubectl = 'kubectl() { case $* in *maxSurge*) echo 1 ;; *maxUnavailable*) echo 0 ;; *unschedulable*) echo true ;; *" get "*) ;; *) echo "$*" ;; esac; }\n'
+    done = subprocess.run(["bash", "-c", kubectl + block_with("guide/tasks.md", "trap ")], cwd=tmp_path,
+                          capture_output=True, text=True, timeout=60, check=False)
+    assert (done.returncode, done.stdout) == (1, "") and "already cordoned" in done.stderr, done

@@ -4,13 +4,15 @@ import re
 import pytest
 
 import shapes
+from harness import ROOT
 from live import GPU, SHARED
 from shapes import A100, H100
+from test_cli import ctl
 from test_dra_devices import MIG, mig
 from test_dra_devices import running as claiming
 from test_dra_operator import OPERATOR
 from test_guarantee_warnings import node_pool
-from test_guarantees import apply, classes
+from test_guarantees import apply, classes, verdict
 from test_quota_status import findings
 from test_usable_guarantees import owner, pod, tenant
 from town import listed
@@ -63,6 +65,9 @@ CASES = {
     "a DeviceClass without a resource name": (
         [*SLICED, *claiming("slice", "n1", "s", MIG)],
         [], red({MODEL: 1, SLICE: 1}), [CLASS + MIG, CLASS + shapes.DRIVER, CHARGING], [], {CLASS + shapes.DRIVER: 1, CLASS + MIG: 1}),
+    "a leftover entry beside one that works": (
+        [*OPERATOR, *(one for i in range(6) for one in claiming(f"p{i}", "a", f"gpu-{i}"))],
+        [], red({"gpuEquivalents/H100": 6, GPU: 2}), [CLASS + shapes.DRIVER, CHARGING], [], {"gpuEquivalents/H100": 6}),
     "the device plugin beside DRA": (
         [*SLICED, shapes.cards("n0"), *pods("n0", 2)],
         [], red({CLASS + shapes.DRIVER: 1, MODEL: 2}), ["another DeviceClass", CHARGING],
@@ -87,6 +92,25 @@ def test_the_linked_steps_end_the_warning(make_daemon, case):
     assert classes(daemon) == were
     apply(daemon, listed(red(guarantees), *others, *pools))
     assert warnings(daemon) == "" and set(classes(daemon).values()) == {"guaranteed"}
+
+
+def test_a_division_closes_no_node_of_another_team(make_daemon, tmp_path):
+    """Blue's NodePool selects by another label, and only the node that is in no NodePool gets the guide's."""
+    label, value = re.search(r"the label `(\S+)=(\w+)`, and do the same", (ROOT / "docs/guide/tenants.md").read_text()).groups()
+    nodes = [shapes.cards("n0"), shapes.cards("n1"), shapes.cards("n2")]
+    nodes[1]["metadata"]["labels"][label] = value
+    blue = [node_pool("2", ["blue"]), owner("blue", 4, unit=MODEL + "@pool-2")]
+    daemon = make_daemon([*nodes, *pods("n0", 8), *pods("n1", 4), pod("blue", "own", 4, "n2"), shapes.namespace("red"), shapes.namespace("blue")],
+                         listed(red({MODEL: 12}), node_pool("0", ["red"]), *blue))
+    common = {**node_pool("1", []), "metadata": {"name": value}, "spec": {"nodeSelector": {"matchLabels": {label: value}}}}
+    (tmp_path / "red.yaml").write_text(listed(common, red({MODEL + "@pool-0": 8, f"{MODEL}@{value}": 4})))
+
+    preview = ctl("diff", "-f", tmp_path / "red.yaml", server=daemon.admin.url)
+    assert preview.status == 1 and "Tenant/red" in preview.out
+    assert [one for one in re.findall("warning: .*", preview.out + preview.err) if "guarded=true" not in one] == []
+    assert ctl("apply", "-f", tmp_path / "red.yaml", server=daemon.admin.url).status == 0
+    assert warnings(daemon) == "" and set(classes(daemon).values()) == {"guaranteed"}
+    assert verdict(daemon, {GPU: 4}, "n2", "blue") == "Fits"
 
 
 def test_a_long_list_of_units_is_cut(make_daemon):
