@@ -111,8 +111,8 @@ def test_the_random_sites_have_every_truth():
 
 # --- each cause ---
 
-def private_pool():
-    return {"apiVersion": "shikiri.dev/v1", "kind": "NodePool", "metadata": {"name": "inference"},
+def private_pool(name="inference"):
+    return {"apiVersion": "shikiri.dev/v1", "kind": "NodePool", "metadata": {"name": name},
             "spec": {"nodeSelector": {"matchLabels": {"kubernetes.io/hostname": "n2"}}, "tenants": ["guest"]}}
 
 
@@ -157,6 +157,8 @@ CAUSES = {
                           CLOSED + "(NodeTainted). On n2: the pod does not tolerate the taint special:NoSchedule"),
     "closed by a NodePool": (two(), (*LENDER, private_pool()), members(4, 4),
                              CLOSED + "(NodePoolNotAllowed). On n2: the NodePool inference does not admit the tenant"),
+    "closed by a NodePool with a tenant's name": (two(), (*LENDER, private_pool("guest-h100")), members(4, 4),
+                                                  CLOSED + "(NodePoolNotAllowed). On n2: its NodePool does not admit the tenant"),
     "unlike CPU": (two(), LENDER, [cpu(one, 9 + i) for i, one in enumerate(members(1, 1, 1))], re.compile(NEVER + "together its pods get InsufficientResources")),
     "too many for the CPUs": (borrowed(*(node(f"n{i:02}", 8) for i in range(20))), LENDER, [cpu(one, 9) for one in members(*[1] * 21)],
                               re.compile(NEVER + "together its pods get InsufficientResources")),

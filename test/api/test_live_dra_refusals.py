@@ -8,6 +8,7 @@ from live import GPU, eventually
 from test_live_devices import CLASS, add_dra, allocate, give, names, of, place
 from test_live_preempt import preempt
 from test_live_reclaim import DOCUMENTS, EVICT, NODES, fill, in_state, limit_evictions, plans
+from town import member
 
 KINDS = ["deviceclasses", "resourceslices", "resourceclaims"]
 RIGHTS = live.rights() | live.rights("reclaim")
@@ -218,3 +219,13 @@ def test_a_bind_is_not_repeated_with_another_device(world):
     eventually(lambda: daemon.passes(shapes.pod("probe", {}, resourceClaims=of("later")), ["dra-a"]), "the claims are seen")
     assert daemon.bind_error(pod, "dra-a") == ""
     assert (daemon.state(pod), names(daemon.allocation(pod))) == ("bound", ["gpu-1"])
+
+
+def test_a_group_is_not_told_that_unseen_gpus_do_not_exist(world):
+    withhold(world, "resourceslices")
+    daemon = world.start(user=USER)
+    world.api.set_node("dra-a", labels={"example.com/dra": "true"})
+    pods = [world.api.create(member(f"train-{n}", 2, n, schedulerName="shikiri", nodeSelector={"example.com/dra": "true"}))
+            for n in (1, 2)]
+    text = eventually(lambda: '"train"' in (text := explanation(daemon, pods[0])) and "GroupIncomplete" not in text and text, "the group is queued")
+    assert "no permission to list resourceslices" in text and "empty cluster" not in text

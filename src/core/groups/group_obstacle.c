@@ -178,7 +178,8 @@ static bool is_provable(const struct shk_view *view, struct job *job)
 		if (is_unpredictable(view, job->sets[i].claim, job))
 			return false;
 	}
-	return job->n_sets * view->n_nodes <= MOST_CHECKS;
+	/* While a DRA kind is refused, any node may have GPUs that the view lacks. */
+	return !view->dra_refusal && job->n_sets * view->n_nodes <= MOST_CHECKS;
 }
 
 /* Returns the request without the constraints that other pods can satisfy, or that end. */

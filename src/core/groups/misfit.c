@@ -1,5 +1,7 @@
 #include "misfit.h"
 
+#include <string.h>
+
 #include "packing.h"
 #include "shikiri/base/units.h"
 #include "shikiri/core/allocator.h"
@@ -96,6 +98,19 @@ static const char *tell_too_small(const struct proof *proof, const struct shk_cl
 	return "too few devices match the pod's request";
 }
 
+/* A NodePool is often named after its tenant, whose name the pod's owner must not learn. */
+static const char *tell_node_pool(const struct proof *proof, const struct shk_node_pool *pool)
+{
+	const struct shk_documents *documents = proof->view->tenancy->documents;
+
+	for (size_t i = 0; i < documents->n_tenants; i++) {
+		if (strstr(pool->name, documents->tenants[i].name))
+			return "its NodePool does not admit the tenant";
+	}
+	return shk_arena_printf(proof->texts, "the NodePool %s does not admit the tenant",
+				pool->name);
+}
+
 /* Quota is checked before a node's size, so the verdict may have another reason. */
 static struct shk_refusal find_refusal(struct proof *proof, size_t set, size_t node)
 {
@@ -107,8 +122,7 @@ static struct shk_refusal find_refusal(struct proof *proof, size_t set, size_t n
 	const char *why = shk_reason_row(reason)->sentence;
 
 	if (reason == SHK_REASON_NODE_POOL_NOT_ALLOWED)
-		why = shk_arena_printf(proof->texts, "the NodePool %s does not admit the tenant",
-				       candidate->node->base->node_pool->name);
+		why = tell_node_pool(proof, candidate->node->base->node_pool);
 	else if (reason == decision.verdicts->reason)
 		why = shk_explain_verdict(proof->view, &question, candidate, decision.verdicts,
 					  proof->texts);
