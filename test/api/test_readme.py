@@ -158,7 +158,7 @@ def test_the_demo_starts_only_one_cluster(shell):
 
 
 def test_the_extenders_lines_are_those_that_the_command_prints():
-    section = SECTIONS["Register the extender"].replace("CLUSTER-IP", "127.0.0.1")
+    section = SECTIONS["Register the extender"].replace("CLUSTER-IP", "127.0.0.1").replace("\\\n", "")
     command = re.search(r"^shikirictl (scheduler-config .*)", section, re.M)[1]
     (shown,) = yaml.safe_load(re.search(r"^(extenders:\n.*?)^```", section, re.M | re.S)[1])["extenders"]
     (printed,) = yaml.safe_load(ctl(*shlex.split(command), "--snapshot", harness.ROOT / "deploy/example/cluster.json").out)["extenders"]
