@@ -44,6 +44,7 @@ type volume struct {
 	}
 	PersistentVolumeClaim *struct{ ClaimName string }
 	EmptyDir              *struct{}
+	HostPath              *struct{ Path string }
 }
 
 type envVar struct {
@@ -182,6 +183,9 @@ func (r Runtime) serviceAccount(pod podSpec) (string, error) {
 
 // volume returns bubblewrap's flag and the directory. A claim keeps its data as long as its UID.
 func (r Runtime) volume(v volume) (flag, source string, err error) {
+	if v.HostPath != nil {
+		return "--ro-bind", v.HostPath.Path, nil
+	}
 	if v.EmptyDir != nil {
 		source, err = r.write(nil)
 		return "--bind", source, err

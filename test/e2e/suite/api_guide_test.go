@@ -58,7 +58,15 @@ func TestAPIGuide(t *testing.T) {
 		t.Fatal("the page shows no configuration or no output")
 	}
 	r.expectSchedulerConfig(config)
+	ownState := func() string {
+		return r.ctl("export") + r.kubectl("get", "namespace", "research", "-o=jsonpath={.metadata.labels}")
+	}
+	before := ownState()
+	expectText(t, before, "kind: Tenant")
 	printed := r.runInOneShell(scripts)
+	if after := ownState(); after != before {
+		t.Errorf("the site had\n%s\nand now has\n%s", before, after)
+	}
 	for i, text := range shown {
 		if printed[i] != text {
 			t.Errorf("%s\nprinted\n%s\nand not\n%s", scripts[i], printed[i], text)

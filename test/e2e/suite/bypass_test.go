@@ -1,8 +1,12 @@
 package suite
 
 import (
+	"encoding/json"
+	"net/http"
+	"net/http/httptest"
 	"regexp"
 	"strings"
+	"sync/atomic"
 	"testing"
 
 	"shikiri.dev/e2e/bed"
@@ -40,18 +44,34 @@ func (r *helmRelease) waitForOneGPU(namespace, scheduler string) (expectStart fu
 	}
 }
 
+// startOtherExtender serves an extender of the site's own, which accepts every node. It returns its URL.
+func startOtherExtender(t *testing.T, wasCalled *atomic.Bool) string {
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, request *http.Request) {
+		var args struct{ NodeNames []string }
+		if json.NewDecoder(request.Body).Decode(&args) == nil && json.NewEncoder(w).Encode(args) == nil {
+			wasCalled.Store(true)
+		}
+	}))
+	t.Cleanup(server.Close)
+	return server.URL
+}
+
 // bypassedDefaultConfig is the default scheduler's configuration after the steps in the manual.
-func (r *helmRelease) bypassedDefaultConfig() object {
+// Its profile had plugins before, and it has another extender. It edits the text, as a reader does, so a duplicate key fails.
+func (r *helmRelease) bypassedDefaultConfig(otherExtender string) object {
 	manual := contentOf(r.t, inSource("docs/operations/emergencies.md"))
-	block := regexp.MustCompile("(?s)```yaml\n(.*?)```").FindStringSubmatch(manual)[1]
-	added, err := r.Documents([]byte(strings.ReplaceAll("apiVersion: v1\nkind: Profile\n"+block, "\n   ", "\n")))
-	noError(r.t, err)
-	generated, err := r.Documents(bed.Ctl(r.t, "scheduler-config", "--snapshot", inSource("deploy/example/cluster.json"),
+	for _, step := range []string{"whose `urlPrefix` is shikirid's, and keep any others", "already has `plugins`, add only the second line"} {
+		expectText(r.t, manual, step)
+	}
+	secondLine := regexp.MustCompile("```yaml\n *plugins:\n *(.*\n) *```").FindStringSubmatch(manual)[1]
+	generated := string(bed.Ctl(r.t, "scheduler-config", "--snapshot", inSource("deploy/example/cluster.json"),
 		"--topology", "default", "--url-prefix", "http://127.0.0.1:8443/scheduler/v1"))
+	configs, err := r.Documents([]byte(strings.NewReplacer(
+		"  pluginConfig:\n", "  plugins:\n    multiPoint: {disabled: [{name: DeferredPodScheduling}]}\n    "+secondLine+"  pluginConfig:\n",
+		"extenders:\n", "extenders:\n- {urlPrefix: '"+otherExtender+"', filterVerb: filter, nodeCacheCapable: true}\n").Replace(generated)))
 	noError(r.t, err)
-	delete(generated[0], "extenders")
-	generated[0]["profiles"].([]any)[0].(object)["plugins"] = added[0]["plugins"]
-	return generated[0]
+	configs[0]["extenders"] = configs[0]["extenders"].([]any)[:1]
+	return configs[0]
 }
 
 // test/nodes has the whole procedure. This test covers the schedulers of other Kubernetes versions.
@@ -65,8 +85,12 @@ func TestBypass(t *testing.T) {
 	expectStart()
 
 	expectStart = r.waitForOneGPU("default", defaultScheduler)
-	scheduler, err := r.StartScheduler("default", r.bypassedDefaultConfig(), r.AdminToken)
+	var wasCalled atomic.Bool
+	scheduler, err := r.StartScheduler("default", r.bypassedDefaultConfig(startOtherExtender(t, &wasCalled)), r.AdminToken)
 	noError(t, err)
 	t.Cleanup(scheduler.Kill)
 	expectStart()
+	if !wasCalled.Load() {
+		t.Error("the scheduler no longer calls the other extender")
+	}
 }

@@ -55,4 +55,5 @@ func (r *helmRelease) emergencyAfterTypo() {
 	if r.ranHooks() {
 		r.t.Error("the commands waited for the check")
 	}
+	expectText(r.t, r.daemonFiles(), `name: \"research\"`)
 }

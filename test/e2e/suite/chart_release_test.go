@@ -26,6 +26,8 @@ const (
 	systemApps   = "/apis/apps/v1/namespaces/shikiri-system/"
 	systemBatch  = "/apis/batch/v1/namespaces/shikiri-system/"
 	researchPods = "/api/v1/namespaces/research/pods"
+
+	podSecurityLabel = "pod-security.kubernetes.io/enforce"
 )
 
 type podTemplate struct{ Metadata, Spec json.RawMessage }
@@ -79,7 +81,7 @@ func newHelmRelease(t *testing.T, moreNodes ...kubelet.Node) *helmRelease {
 		noError(t, fleet.Add(one))
 	}
 	for name, level := range map[string]string{"research": "baseline", "restricted": "restricted"} {
-		labels := map[string]string{"pod-security.kubernetes.io/enforce": level}
+		labels := map[string]string{podSecurityLabel: level}
 		noError(t, r.Admin.Create("/api/v1/namespaces", object{"metadata": kube.Meta{Name: name, Labels: labels}}, nil))
 	}
 	isDefault := object{"storageclass.kubernetes.io/is-default-class": "true"}

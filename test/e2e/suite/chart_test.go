@@ -24,7 +24,8 @@ const leavesUnchanged = "secret/shikiri-serving unchanged\nsecret/shikiri-client
 func TestChart(t *testing.T) {
 	r := newHelmRelease(t)
 	r.runSteps(t, []releaseStep{
-		{"install", r.install}, {"kubectl", r.exampleResources}, {"mutation", r.mutation}, {"renewal", r.renewal},
+		{"install", r.install}, {"kubectl", r.exampleResources}, {"namespaces", r.createNamespaces},
+		{"mutation", r.mutation}, {"renewal", r.renewal},
 		{"upgrade", r.upgrade}, {"next image", r.upgradeAsTheGuideSays},
 		{"rollback", r.rollback}, {"typo", r.typo}, {"emergency", r.emergencyAfterTypo},
 		{"CA replacement", r.replaceCA}, {"uninstall", r.uninstall},
@@ -112,6 +113,19 @@ func (r *helmRelease) install() {
 	r.ctl("ledger", "backup", "/var/lib/shikiri/backup.db")
 	r.ctl("ledger", "backup", "--to", "/var/lib/shikiri/download.db")
 	r.expectRestricted(r.readObjects("deploy/ledger-pod.yaml")[0]["spec"])
+}
+
+// createNamespaces runs the guide's command for cluster.yaml, one of whose namespaces a team has applied before.
+func (r *helmRelease) createNamespaces() {
+	r.kubectlWith("{apiVersion: v1, kind: Namespace, metadata: {name: team-a, labels: {"+podSecurityLabel+": baseline}}}", "apply", "-f", "-")
+	command := regexp.MustCompile(`(?m)^kubectl (.*cluster\.yaml.*)`).FindStringSubmatch(contentOf(r.t, inSource("docs/guide/install.md")))
+	if command == nil {
+		r.t.Fatal("the guide has no command for cluster.yaml")
+	}
+	printed, _ := r.tryKubectl("", strings.Fields(strings.ReplaceAll(command[1], "deploy/", inSource("deploy")+"/"))...)
+	expectText(r.t, r.kubectl("get", "namespace", "team-a", "--show-labels"), podSecurityLabel+"=baseline")
+	expectText(r.t, r.kubectl("get", "namespace", "team-b", "--show-labels"), "shikiri.dev/guarded=true")
+	expectText(r.t, printed, "AlreadyExists")
 }
 
 func (r *helmRelease) mutation() {

@@ -1,22 +1,11 @@
 package suite
 
 import (
-	"encoding/json"
-	"os"
-	"regexp"
-	"strings"
 	"testing"
 
 	"shikiri.dev/e2e/bed"
-	"shikiri.dev/e2e/cluster"
 	"shikiri.dev/e2e/gpu"
 )
-
-// The cluster's own scheduler, with the files that the README's configuration names.
-const ownScheduler = `{"automountServiceAccountToken": false,
-  "containers": [{"name": "own-scheduler", "command": ["controlplane", "scheduler", "--config=/etc/kubernetes/config.yaml", "--secure-port=0"],
-    "volumeMounts": [{"name": "config", "mountPath": "/etc/kubernetes"}, {"name": "tls", "mountPath": "/etc/shikiri/tls"}]}],
-  "volumes": [{"name": "config", "secret": {"secretName": "own-scheduler"}}, {"name": "tls", "secret": {"secretName": "shikiri-client"}}]}`
 
 // allowLoopbackService lets the Service have the pod's address, because no kube-proxy runs.
 func (r *helmRelease) allowLoopbackService() {
@@ -28,28 +17,20 @@ func (r *helmRelease) allowLoopbackService() {
 	})
 }
 
-// TestReadmeRegistersTheExtender runs kube-scheduler with the unchanged output of the README's command.
+// TestReadmeRegistersTheExtender runs kube-scheduler as a static pod, with the unchanged output of the README's command.
 func TestReadmeRegistersTheExtender(t *testing.T) {
-	r := newHelmRelease(t)
-	readme := strings.ReplaceAll(contentOf(t, inSource("README.md")), "CLUSTER-IP", r.podIP)
-	words := func(pattern string) []string { return strings.Fields(regexp.MustCompile(pattern).FindString(readme)) }
+	r := newControlPlaneNode(t, newHelmRelease(t))
+	section := r.section("README.md", "Register the extender")
 	r.allowLoopbackService()
-	_, section, _ := strings.Cut(readme, "\n## Register the extender\n")
-	values := r.Folder + "/values.yaml"
-	noError(t, os.WriteFile(values, []byte(fence.FindStringSubmatch(section)[3]), 0o600))
-	r.deploy("install", "-f", values, "--create-namespace")
+	r.write("values.yaml", blockWith(t, section, "topology: default"))
+	r.deploy("install", "-f", r.folder+"/values.yaml", "--create-namespace")
 	r.runJob()
 	r.rollDaemon()
 
-	kubeconfig := r.Folder + "/scheduler.conf"
-	noError(t, cluster.Kubeconfig{Server: r.Server, CA: r.CA.PEM, Token: r.SchedulerToken}.Write(kubeconfig))
-	files := object{"config.yaml": r.ctl(words("scheduler-config.*")...), "scheduler.conf": contentOf(t, kubeconfig)}
-	noError(t, r.Admin.Create(systemCore+"secrets", object{"metadata": object{"name": "own-scheduler"}, "stringData": files}, nil))
-	container, err := r.runtime.Create(r.schedulerImage, json.RawMessage(ownScheduler))
-	noError(t, err)
-	scheduler, err := container.Start()
-	noError(t, err)
-	t.Cleanup(scheduler.Kill)
+	r.shell(blockWith(t, r.section(installationPage, configurePart), "get secret"))
+	r.write("scheduler.yaml", r.shell(blockWith(t, section, "scheduler-config")))
+	r.copyFiles()
+	r.restartWithExtender()
 
 	r.kubectl("label", "namespace", "research", "shikiri.dev/guarded=true")
 	r.awaitAdmission("other", "")
@@ -57,7 +38,7 @@ func TestReadmeRegistersTheExtender(t *testing.T) {
 	r.awaitBound("train")
 }
 
-// TestAnInstalledChartKeepsItsAddress changes the topology after the install, in the README's order.
+// TestAnInstalledChartKeepsItsAddress changes the topology after the install.
 func TestAnInstalledChartKeepsItsAddress(t *testing.T) {
 	r := newHelmRelease(t)
 	r.deploy("install", "--create-namespace")

@@ -17,6 +17,7 @@ import (
 const (
 	hubScheduler    = "hub-user-scheduler" // the notebook names it, as JupyterHub's do
 	unspreadService = "team-a/embeddings"  // has no spread constraint until the page adds one
+	ownTaint        = "example.com/old"    // The site has it before the page adds another.
 )
 
 // The replicas of each service, by namespace and name.
@@ -46,6 +47,8 @@ func newRunningSite(t *testing.T) *runningSite {
 	roomForSurge := strings.NewReplacer(`gpu: "8"`, `gpu: "16"`, `gpu: "4"`, `gpu: "12"`)
 	s.kubectlWith(s.manifest("cluster")+"---\n"+roomForSurge.Replace(s.manifest("resourcequotas")), "apply", "-f", "-")
 	s.limitCPU("team-b")
+	s.kubectl("label", "namespace", "team-a", podSecurityLabel+"=baseline")
+	s.kubectl("taint", "nodes", "h100-1", ownTaint+":PreferNoSchedule")
 	for service, replicas := range runningServices {
 		s.createService(service, replicas)
 	}
@@ -74,15 +77,20 @@ func (s *runningSite) startCluster() {
 	for _, one := range append(nodes, node("cpu", gpu.Described(map[string]string{}, nil))) {
 		noError(s.t, fleet.Add(one))
 	}
-	noError(s.t, s.Admin.Create("/api/v1/persistentvolumes", object{"metadata": object{"name": "ledger"}, "spec": object{
-		"storageClassName": "standard", "capacity": object{"storage": "16Gi"}, "accessModes": []string{"ReadWriteOnce"},
-		"csi": object{"driver": "example.com", "volumeHandle": "ledger"}}}, nil))
-	noError(s.t, s.StartControllers(site.Controllers+",resourcequota-controller,persistentvolume-binder-controller"))
+	s.startControllers()
 	scheduler, err := s.StartScheduler(defaultScheduler,
 		object{"apiVersion": "kubescheduler.config.k8s.io/v1", "kind": "KubeSchedulerConfiguration",
 			"profiles": []object{{"schedulerName": defaultScheduler}, {"schedulerName": hubScheduler}}}, s.SchedulerToken)
 	noError(s.t, err)
 	s.t.Cleanup(scheduler.Kill)
+}
+
+// startControllers provides a volume and the controllers, without which `helm --wait` would not return.
+func (r *helmRelease) startControllers() {
+	noError(r.t, r.Admin.Create("/api/v1/persistentvolumes", object{"metadata": object{"name": "ledger"}, "spec": object{
+		"storageClassName": "standard", "capacity": object{"storage": "16Gi"}, "accessModes": []string{"ReadWriteOnce"},
+		"csi": object{"driver": "example.com", "volumeHandle": "ledger"}}}, nil))
+	noError(r.t, r.StartControllers(site.Controllers+",resourcequota-controller,persistentvolume-binder-controller"))
 }
 
 func (s *runningSite) manifest(file string) string {
@@ -185,13 +193,13 @@ func (s *runningSite) awaitServices() {
 }
 
 // podsOf are the pods of a workload, given as NAMESPACE/NAME.
-func (s *runningSite) podsOf(workload string) []kube.Pod {
+func (s *terminal) podsOf(workload string) []kube.Pod {
 	var pods kube.List[kube.Pod]
 	noError(s.t, s.Admin.Get("/api/v1/namespaces/"+strings.Replace(workload, "/", "/pods?labelSelector=app=", 1), &pods))
 	return pods.Items
 }
 
-func (s *runningSite) awaitPhase(workload, phase string) {
+func (s *terminal) awaitPhase(workload, phase string) {
 	s.t.Helper()
 	s.await(workload+" is "+phase, func() bool {
 		return slices.ContainsFunc(s.podsOf(workload), func(pod kube.Pod) bool { return pod.Status.Phase == phase })

@@ -119,6 +119,7 @@ func (s *runningSite) advise() {
 	expectText(s.t, s.follow(advisePart), "nvidia.com/gpu/NVIDIA-L40S")
 	s.expectHealthy(hubWarning)
 	expectText(s.t, s.doctor(), hubScheduler+" in team-b")
+	s.expectRepeatKeeps("values.yaml")
 }
 
 func (s *runningSite) warn() {
@@ -166,8 +167,19 @@ func (s *runningSite) separate() {
 	}
 }
 
+// expectRepeatKeeps runs a block that has run before, which must fail and leave its file as it is.
+func (s *runningSite) expectRepeatKeeps(file string) {
+	s.t.Helper()
+	before := contentOf(s.t, s.folder+"/"+file)
+	s.shell("! {\n" + blockWith(s.t, s.text, "> "+file) + "}")
+	if after := contentOf(s.t, s.folder+"/"+file); after != before {
+		s.t.Errorf("a second run left this in %s:\n%s", file, after)
+	}
+}
+
 func (s *runningSite) replaceQuotas() {
 	s.follow(quotasPart)
+	s.expectRepeatKeeps("resourcequotas.yaml")
 	if left := s.kubectl("get", "resourcequotas", "-A", "--field-selector=metadata.name=gpus", "-o=jsonpath={.items[*].spec.hard}"); left != `{"requests.cpu":"100"}` {
 		s.t.Errorf("the ResourceQuotas limit %s", left)
 	}
@@ -214,13 +226,16 @@ func (s *runningSite) taint() {
 	s.kubectl("-n", "inference", "create", "deployment", "database", "--image=database")
 	s.awaitPhase("inference/database", "Running")
 	database := s.podsOf("inference/database")[0].ID()
-	s.follow(taintPart)
+	expectText(s.t, s.follow(taintPart), ownTaint)
 	s.expectHealthy()
 	if pods := s.podsOf("inference/database"); len(pods) != 1 || pods[0].ID() != database {
 		s.t.Error("a Deployment without GPUs was restarted")
 	}
 	s.follow(taintPart + wayBack)
 	s.tolerations = nil
+	if left := s.kubectl("get", "node", "h100-1", "-o=jsonpath={.spec.taints[*].key}"); left != ownTaint {
+		s.t.Errorf("the node has the taints %q", left)
+	}
 }
 
 func (s *runningSite) undoReclaim() {
@@ -260,4 +275,5 @@ func (s *runningSite) undoAdvise() {
 	expectText(s.t, s.kubectl("-n", "team-a", "get", "resourcequota", "gpus"), "requests.nvidia.com/gpu")
 	expectText(s.t, s.kubectl("-n", "team-b", "get", "resourcequota", "gpus"), "requests.nvidia.com/gpu")
 	expectText(s.t, s.kubectl("-n", "team-b", "get", "resourcequota", "gpus"), "requests.cpu")
+	expectText(s.t, s.kubectl("get", "namespace", "team-a", "--show-labels"), podSecurityLabel+"=baseline")
 }
