@@ -414,7 +414,9 @@ const struct doctor_rule doctor_doors_rules[] = {
      "whether or not you have changed their workloads" DOCTOR_RESTART_WARNING},
     {"NetworkPolicyWrong", DOCTOR_ERROR, check_network,
      "for a second scheduler, run helm upgrade or apply your copy of "
-     "deploy/manifests/31-scheduler.yaml; for the default scheduler, "
+     "deploy/manifests/31-scheduler.yaml, but if you have used the default scheduler, see "
+     "docs/reference/installation.md#switch-back-to-the-second-scheduler; for the default "
+     "scheduler, "
      "apply the NetworkPolicy that `" CLI_NAME " scheduler-config --topology default` prints"},
 };
 const size_t doctor_n_doors_rules = sizeof doctor_doors_rules / sizeof doctor_doors_rules[0];
