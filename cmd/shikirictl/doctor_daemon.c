@@ -256,6 +256,15 @@ static void check_watches(struct doctor *doctor)
 	}
 }
 
+/* A site that uses only the device plugin may withhold those permissions on purpose. */
+static void check_dra_permissions(struct doctor *doctor)
+{
+	for (const char *line = doctor->facts.ready_text; line; line = next_line(line)) {
+		if (shk_str_starts(line, "[i]resource.k8s.io/v1 is not fully readable"))
+			doctor_find(doctor, "%.*s", (int)strcspn(line + 3, "\n"), line + 3);
+	}
+}
+
 static void check_failing_watches(struct doctor *doctor)
 {
 	const struct shk_sample *sample;
@@ -474,6 +483,10 @@ const struct doctor_rule doctor_daemon_rules[] = {
      "check the API server and shikirid's RBAC permissions (deploy/chart/README.md)"},
     {"WatchFailing", DOCTOR_WARNING, check_failing_watches,
      "read the error in /readyz?verbose and check RBAC permissions (deploy/chart/README.md)"},
+    {"DevicesUnreadable", DOCTOR_NOTE, check_dra_permissions,
+     "if you use DRA, let shikirid list and watch deviceclasses, resourceslices and "
+     "resourceclaims. Until then, ignore other findings about DRA nodes. See "
+     "docs/reference/failures.md#missing-dra-permissions"},
     {"WatchRelisting", DOCTOR_WARNING, check_relists,
      "check for a proxy that closes long-lived connections to the API server, or frequent etcd "
      "compaction"},

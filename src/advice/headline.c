@@ -190,7 +190,7 @@ const char *shk_plight_node_without_devices(const struct shk_plight *plight)
 	return name;
 }
 
-static const char *say_offers(const struct scene *scene)
+static const char *say_not_offered(const struct scene *scene)
 {
 	const char *offers = list_offers(scene);
 	const char *broken = shk_plight_node_without_devices(scene->plight);
@@ -213,18 +213,6 @@ static const char *say_offers(const struct scene *scene)
 					subject_of(scene), offers);
 	return shk_arena_printf(scene->arena, "No eligible node offers %s; offered: %s",
 				subject_of(scene), offers);
-}
-
-static const char *say_not_offered(const struct scene *scene)
-{
-	const char *refusal = scene->plight->view->dra_refusal;
-
-	if (!refusal)
-		return say_offers(scene);
-	return shk_arena_printf(scene->arena,
-				"No device plugin on an eligible node offers %s, and %s. If the "
-				"GPUs come from DRA, an administrator must grant that permission",
-				subject_of(scene), refusal);
 }
 
 /* Never names the pool: it may be named after another tenant. */

@@ -6,6 +6,7 @@
 #include "shikiri/advice/revision.h"
 #include "shikiri/core/draft.h"
 #include "shikiri/core/node_fault.h"
+#include "shikiri/core/node_health.h"
 
 /* Another tenant's guaranteed pod is not to blame for a hold, and a sweep's pod is replaced. */
 static bool is_bystander(const struct inquiry *q, const struct shk_alloc *alloc)
@@ -219,7 +220,8 @@ void inquiry_find_help(struct inquiry *q, struct shk_explanation *out)
 		inquiry_tell_layout(q, out);
 	inquiry_advise_backfill(q, out);
 	n_earlier = out->unblockers.n;
-	if (is_refused && !lacks_members && !is_outranked)
+	if (is_refused && !lacks_members && !is_outranked &&
+	    !shk_find_unsure_node(&q->edition->view, &q->claim))
 		shk_unblock(plight, q->arena, &out->unblockers);
 	tell_closed_node(q, out);
 	if (!inquiry_is_misfit(q))

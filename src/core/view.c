@@ -99,8 +99,11 @@ struct shk_alarms shk_view_alarms(const struct shk_view *view)
 			alarms.deficit_units += shk_node_deficit(node, pool);
 		}
 		alarms.conflicts += shk_node_device_conflicts(node);
-		for (size_t resident = 0; resident < node->n_residents; resident++)
-			alarms.stranded += node->residents[resident].strands != 0;
+		for (size_t k = 0; k < node->n_residents; k++) {
+			/* While a DRA kind is refused, the devices may only be unseen. */
+			if (!view->dra_refusal || node->residents[k].alloc->n_devices == 0)
+				alarms.stranded += node->residents[k].strands != 0;
+		}
 	}
 	return alarms;
 }

@@ -58,13 +58,10 @@ void shk_world_claims_hidden(struct shk_world *world, bool are_hidden)
 	world->loosened = true;
 }
 
-void shk_world_dra_refusal(struct shk_world *world, const char *cause)
+void shk_world_dra_refusal(struct shk_world *world, const char *cause, int64_t since_s)
 {
-	struct shk_view *view = &world->next->view;
-
-	if (!view->dra_refusal)
-		view->dra_refused_s = world->now_s;
-	view->dra_refusal = cause;
+	world->next->view.dra_refusal = cause;
+	world->next->view.dra_refused_s = since_s;
 	world->changed = true;
 	world->loosened = world->loosened || !cause;
 }

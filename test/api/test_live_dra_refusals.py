@@ -1,13 +1,16 @@
 """What shikirid does while the API server refuses a DRA kind, and with devices that it has not checked."""
+import json
+
 import pytest
 
 import live
 import shapes
 from harness import API
 from live import GPU, eventually
+from test_cli import ctl
 from test_live_devices import CLASS, add_dra, allocate, give, names, of, place
 from test_live_preempt import preempt
-from test_live_reclaim import DOCUMENTS, EVICT, NODES, fill, in_state, limit_evictions, plans
+from test_live_reclaim import DOCUMENTS, EVICT, NODES, fill, in_state, plans
 from town import member
 
 KINDS = ["deviceclasses", "resourceslices", "resourceclaims"]
@@ -87,7 +90,8 @@ def test_only_the_pods_that_need_dra_wait(world, kind, at_start):
     else:
         refuse(world, daemon, kind)
     cause = f"shikirid has no permission to list {kind}"
-    assert daemon.is_ready() and cause in readiness(daemon) and cause in daemon.log()
+    assert daemon.is_ready() and cause in readiness(daemon)
+    eventually(lambda: cause in daemon.log(), "the log names the permission")
     assert daemon.allocations() == before
 
     stranger = claiming(world, "stranger", annotations=SHARES)
@@ -127,22 +131,35 @@ def test_a_site_without_dra_permissions_reclaims_the_device_plugins_gpus(world):
     assert daemon.bind_error(owed, plan["node"]) == ""
 
 
-@pytest.mark.parametrize("is_dra_node_full", [False, True], ids=["free", "full"])
-def test_a_refusal_evicts_nobody_for_a_pod_that_asks_by_name(world, is_dra_node_full):
-    """The pod could take the free DRA node in a moment, and could not use the full one after evictions."""
-    daemon = world.start(user=USER, documents=DOCUMENTS.replace('"24"', '"28"'), args=EVICT)
-    limit_evictions(daemon, 0)
+@pytest.mark.parametrize("kind, at_start", [("resourceslices", False), ("resourceslices", True), ("deviceclasses", True)])
+def test_a_refusal_evicts_nobody_for_a_pod_that_a_dra_node_may_take(world, kind, at_start):
+    daemon = world.start(user=USER, documents=DOCUMENTS, args=EVICT)
     fill(world, daemon)
-    selector = {}
-    if is_dra_node_full:
-        place(world, daemon, world.pod("lent", {GPU: 4}, "nlp"), "dra-a", *(f"gpu-{i}" for i in range(4)))
-        world.api.set_node("dra-a", labels={"example.com/dra": "true"})
-        selector = {"nodeSelector": {"example.com/dra": "true"}}
-    refuse(world, daemon, "resourceslices")
-    owed = world.pod("owed", {GPU: 4}, **selector)
+    place(world, daemon, world.pod("resident"), "dra-a", "gpu-0")
+    if at_start:
+        withhold(world, kind)
+        daemon.restart()
+    else:
+        refuse(world, daemon, kind)
+    owed = world.waiting("owed", {GPU: 3})
     world.seen(daemon)
-    expected = "no permission to list resourceslices" if is_dra_node_full else "That is the node dra-a"
-    assert expected in explanation(daemon, owed)
+    answer = json.loads(explanation(daemon, owed))
+    assert all(words in json.dumps(answer) for words in ("it may fit on a node with DRA devices", f"no permission to list {kind}"))
+    assert not answer["unblockers"] and plans(daemon) == []
+    assert f"no permission to list {kind}" in daemon.admin.post(API + "/dry-runs", shapes.pod("p", {GPU: 1})).text
+    report = ctl("doctor", server=daemon.admin.url).out
+    assert "DevicesUnreadable" in report and "PodsStranded" not in report
+
+
+def test_nobody_is_evicted_from_a_node_that_the_pod_could_not_use(world):
+    daemon = world.start(user=USER, documents=DOCUMENTS, args=EVICT)
+    place(world, daemon, world.pod("lent", {GPU: 4}, "nlp"), "dra-a", *(f"gpu-{i}" for i in range(4)))
+    world.api.set_node("dra-a", labels={"example.com/dra": "true"})
+    refuse(world, daemon, "resourceslices")
+    owed = world.waiting("owed", {GPU: 4}, nodeSelector={"example.com/dra": "true"})
+    world.seen(daemon)
+    answer = json.loads(explanation(daemon, owed))
+    assert answer["code"] == "NotReady" and "no permission to list resourceslices" in answer["headline"]
     assert plans(daemon) == []
 
 

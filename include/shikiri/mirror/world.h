@@ -71,8 +71,8 @@ void shk_world_claim(struct shk_world *world, struct shk_claim_object *claim);
 void shk_world_claim_gone(struct shk_world *world, const char *key);
 /* Whether there are any to be seen at all. */
 void shk_world_claims_hidden(struct shk_world *world, bool are_hidden);
-/* Sets the view's dra_refusal. NULL ends it. */
-void shk_world_dra_refusal(struct shk_world *world, const char *cause);
+/* Sets the view's dra_refusal and dra_refused_s. A cause of NULL ends the refusal. */
+void shk_world_dra_refusal(struct shk_world *world, const char *cause, int64_t since_s);
 /* The pod was refused on the node for that reason, with the devices it had: not there until then.
  */
 void shk_world_bar(struct shk_world *world, const char *uid, const char *node,

@@ -3,26 +3,12 @@
 
 #include "shikiri/core/node_health.h"
 
-/* A refused DRA kind closes the nodes with DRA devices, and may end as soon as any other cause. */
-static bool is_refusal_new(const struct shk_reclaim_cluster *cluster)
-{
-	const struct shk_view *view = &cluster->draft->view;
-
-	return view->dra_refusal && cluster->moment->now_s - view->dra_refused_s < SHK_AWAITED_S;
-}
-
-static bool is_awaited(const struct shk_reclaim_cluster *cluster, const struct shk_node *node)
-{
-	return shk_node_may_reopen(node->base, cluster->moment->now_s) ||
-	       (node->base->devices.n > 0 && is_refusal_new(cluster));
-}
-
 static const char *first_closed(const struct shk_reclaim_cluster *cluster)
 {
 	const struct shk_view *view = &cluster->draft->view;
 
 	for (size_t i = 0; i < view->n_nodes; i++) {
-		if (is_awaited(cluster, view->nodes[i]))
+		if (shk_node_may_reopen(view->nodes[i]->base, cluster->moment->now_s))
 			return view->nodes[i]->base->facts->name;
 	}
 	return NULL;
@@ -70,8 +56,6 @@ static struct shk_reclaim_result place(struct shk_reclaim_cluster cluster,
 		    (struct shk_gang_member){.claim = like->members[i].claim, .index = i};
 	shk_draft_fork(&draft, cluster.draft, arena);
 	cluster.draft = &draft;
-	if (reopens && is_refusal_new(&cluster))
-		draft.view.dra_refusal = NULL;
 	for (size_t i = 0; reopens && i < draft.view.n_nodes; i++) {
 		if (shk_node_may_reopen(draft.nodes[i]->base, cluster.moment->now_s))
 			reopen(&draft, i);
@@ -83,13 +67,31 @@ static struct shk_reclaim_result place(struct shk_reclaim_cluster cluster,
 	return search.result;
 }
 
+/* A refused DRA kind may end as soon as any other cause, but no trial can say what fits then. */
+static const char *find_unsure_node(const struct shk_reclaim_cluster *cluster,
+				    const struct shk_reclaim_job *job)
+{
+	const struct shk_view *view = &cluster->draft->view;
+	const char *node = NULL;
+
+	if (!view->dra_refusal || cluster->moment->now_s - view->dra_refused_s >= SHK_AWAITED_S)
+		return NULL;
+	for (size_t i = 0; i < job->n_members && !node; i++)
+		node = shk_find_unsure_node(view, job->members[i].claim);
+	return node;
+}
+
 struct shk_reclaim_result shk_reclaim_await_node(const struct shk_reclaim_cluster *cluster,
 						 const struct shk_reclaim_job *job,
 						 struct shk_arena *arena)
 {
 	const char *closed = first_closed(cluster);
-	struct shk_reclaim_result result = {0};
+	struct shk_reclaim_result result = {.closed_node = find_unsure_node(cluster, job)};
 
+	if (result.closed_node) {
+		result.hindrances = SHK_HINDRANCE_CLOSED_NODE;
+		return result;
+	}
 	if (closed)
 		result = place(*cluster, job, true, arena);
 	/* If it seems to fit anyway, something else keeps it waiting. */
@@ -100,7 +102,8 @@ struct shk_reclaim_result shk_reclaim_await_node(const struct shk_reclaim_cluste
 	for (size_t i = 0; i < result.n_steps; i++) {
 		const char *name = result.steps[i].alloc->node;
 
-		if (is_awaited(cluster, shk_view_node(&cluster->draft->view, name)))
+		if (shk_node_may_reopen(shk_view_node(&cluster->draft->view, name)->base,
+					cluster->moment->now_s))
 			result.closed_node = name;
 	}
 	return result;
