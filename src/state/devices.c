@@ -9,9 +9,7 @@
 #include "shikiri/core/device_classes.h"
 #include "shikiri/core/held_devices.h"
 
-#define FREE_AGAIN_MS  INT64_C(5000)
-#define NEW_REFUSAL_MS INT64_C(45000) /* This is longer than a refused kind waits for its retry.   \
-				       */
+#define FREE_AGAIN_MS INT64_C(5000)
 
 /* Who can't be read is noted once. */
 static void note_fault(struct shk_step *step, const char *kind, const char *name, const char *fault)
@@ -48,6 +46,8 @@ enum shk_status shk_devices_review(struct shk_step *step, struct shk_error *err)
 
 /* --- lists ------------------------------------------------------------------------------------ */
 
+#define REFUSAL_GAP_S 10 /* A shorter gap does not end a refusal. */
+
 /* Each text fits into a reason's 80 bytes. */
 static const char *name_permission(unsigned forbidden)
 {
@@ -58,27 +58,31 @@ static const char *name_permission(unsigned forbidden)
 	return forbidden ? "shikirid has no permission to list deviceclasses" : NULL;
 }
 
+/* A kind that may be listed but not watched is refused again after each list. That must not restart
+ * reclaim's wait for the DRA nodes, or the wait would never end. */
+static int64_t find_refusal_start(const struct shk_step *step)
+{
+	const struct shk_view *view = &step->world.next->view;
+	bool continues =
+	    view->dra_refusal || step->env->now_s - step->live->dra_changed_s < REFUSAL_GAP_S;
+
+	return continues ? view->dra_refused_s : step->env->now_s;
+}
+
 enum shk_status shk_dra_list_ended(struct shk_step *step, const struct shk_fact *fact,
 				   struct shk_error *err)
 {
 	static const struct shk_alloc nobody;
-	struct shk_live *live = step->live;
-	int64_t since_s = step->world.next->view.dra_refused_s;
 	const char *cause;
 
-	if (fact->op == SHK_FACT_FORBIDDEN) {
-		/* If only the watch is refused, each retry's list ends the refusal for a moment. */
-		if (!live->forbidden && (!live->forbidden_ms ||
-					 step->env->now_ms - live->forbidden_ms > NEW_REFUSAL_MS))
-			since_s = step->env->now_s;
-		live->forbidden |= 1U << fact->kind;
-		live->forbidden_ms = step->env->now_ms;
-	} else {
-		live->forbidden &= ~(1U << fact->kind);
-	}
-	cause = name_permission(live->forbidden);
+	if (fact->op == SHK_FACT_FORBIDDEN)
+		step->live->forbidden |= 1U << fact->kind;
+	else
+		step->live->forbidden &= ~(1U << fact->kind);
+	cause = name_permission(step->live->forbidden);
 	if (cause != step->world.next->view.dra_refusal) {
-		shk_world_dra_refusal(&step->world, cause, since_s);
+		shk_world_dra_refusal(&step->world, cause, find_refusal_start(step));
+		step->live->dra_changed_s = step->env->now_s;
 		shk_step_note(step, cause ? SHK_NOTE_DRA_REFUSED : SHK_NOTE_DRA_READABLE, &nobody,
 			      cause ? cause : "");
 	}

@@ -66,7 +66,7 @@ struct shk_live {
 	struct shk_index evictions; /* uid -> why shikirid evicts the pod; see endings.h */
 	unsigned listed;            /* bit 1 << kind for each kind with a complete list */
 	unsigned forbidden;         /* It has the same bit for each DRA kind that is refused. */
-	int64_t forbidden_ms;       /* The last 403 for one of them came then; 0 if none has. */
+	int64_t dra_changed_s;      /* The view's dra_refusal last changed then. */
 	uint64_t resync;            /* lists from before this one don't count */
 	bool reconciled;            /* the ledger was brought together with the lists */
 	bool owes;                  /* and has to be again: something could not be written */

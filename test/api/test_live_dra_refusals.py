@@ -131,6 +131,28 @@ def test_a_site_without_dra_permissions_reclaims_the_device_plugins_gpus(world):
     assert daemon.bind_error(owed, plan["node"]) == ""
 
 
+def test_a_site_without_dra_permissions_still_hears_what_is_offered(world):
+    withhold(world, *KINDS)
+    daemon = world.start(user=USER)
+    pod = world.pod("mistaken", {shapes.N + "mig-3g.40gb": 1})
+    world.seen(daemon)
+    text = explanation(daemon, pod)
+    assert f"offered: {GPU}" in text and "no permission to list resourceclaims" in text
+
+
+def test_the_quota_gate_holds_only_the_pods_with_claims(world):
+    """The pod's claim is known, so only the refusal can keep its gate."""
+    withhold(world, "resourceslices")
+    world.api.allow |= {("patch", "pods")}
+    gates = [{"name": "shikiri.dev/quota"}]
+    adapter = claiming(world, "adapter", a_class="nic.example.com", schedulingGates=gates, priority=1)
+    plain = world.pod("plain", schedulingGates=gates)
+    daemon = world.start(user=USER, args=["--quota-gate"])
+    eventually(lambda: not world.now(plain)["spec"]["schedulingGates"], "the device plugin's pod is ungated")
+    assert "holds the pod because shikirid has no permission to list resourceslices" in explanation(daemon, adapter)
+    assert world.now(adapter)["spec"]["schedulingGates"] == gates
+
+
 @pytest.mark.parametrize("kind, at_start", [("resourceslices", False), ("resourceslices", True), ("deviceclasses", True)])
 def test_a_refusal_evicts_nobody_for_a_pod_that_a_dra_node_may_take(world, kind, at_start):
     daemon = world.start(user=USER, documents=DOCUMENTS, args=EVICT)
@@ -211,6 +233,18 @@ def test_a_binding_is_not_repeated_with_a_claim_of_an_unseen_class(world, is_ref
     assert world.node_of(pod) == "" and daemon.allocation(pod) is None
     if is_refused:
         assert "no permission to list deviceclasses" in rejection(daemon, world.now(pod), "cards-a")
+
+
+@pytest.mark.parametrize("resources", [{}, {GPU: 1}], ids=["alone", "beside a GPU"])
+def test_a_binding_is_repeated_with_the_claim_that_was_checked(world, resources):
+    daemon = world.start(user=USER)
+    pod = claiming(world, "adapter", a_class="nic.example.com", resources=resources, schedulerName="aside")
+    give_adapter(world, pod)
+    world.seen(daemon)
+    world.deaf("pods")
+    world.touch(pod)
+    assert daemon.bind_error(pod, "cards-a") == ""
+    assert len(world.api.journal.all("POST", "/binding")) == 2
 
 
 def test_a_bind_is_not_repeated_with_another_device(world):

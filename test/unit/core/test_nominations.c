@@ -42,6 +42,23 @@ static void reclaim_takes_only_the_free_gpus_of_its_node(void **state)
 	assert_string_equal(ask("b", 2), NO_ROOM);
 }
 
+/* Of the six free GPUs, the tenant c keeps four. */
+static void a_pod_within_its_guarantee_counts_them_as_free(void **state)
+{
+	const struct shk_moment moment = {.holds = town.holds, .n_holds = 1};
+	struct shk_asker asker = {.uid = "ask"};
+	struct shk_limits limits;
+	const struct shk_alloc *one;
+
+	(void)state;
+	town_quota(town_tenant(&town, "d", NULL, "d"), GPU, 2, 16, 2);
+	nominate(true, 4);
+	one = town_adopt(&town, gpu_pod("other", "d", 1), "n2");
+	asker.tenant = &town.tenants[2]->tenant;
+	shk_limits_build(&town.draft.view, &moment, &asker, &town.arena, &limits);
+	assert_int_equal(shk_limit_room(&limits, limits.items, one), UNITS(2));
+}
+
 static void a_borrower_does_not_close_the_kept_gpus(void **state)
 {
 	struct shk_pod *pod = gpu_pod("isolated", "b", 1);
@@ -79,6 +96,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 	    TEST(an_unmet_nomination_takes_no_free_gpus),
 	    TEST(reclaim_takes_only_the_free_gpus_of_its_node),
+	    TEST(a_pod_within_its_guarantee_counts_them_as_free),
 	    TEST(a_borrower_does_not_close_the_kept_gpus),
 	    TEST(the_limits_agree_with_filter),
 	};

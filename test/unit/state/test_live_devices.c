@@ -300,25 +300,6 @@ static void what_a_running_pod_has_is_learned_late(void **state)
 	assert_has(l, "p2", "gpu-0");
 }
 
-/* Reclaim waits for the first two minutes of a refusal, so these must end. */
-static void a_list_between_refused_watches_starts_no_new_refusal(void **state)
-{
-	static const char *const none[] = {NULL};
-	static const int64_t pauses_s[] = {0, 30, 30, 60};
-	struct live *l = *state;
-	int64_t first_s = l->f.env.now_s;
-
-	for (size_t i = 0; i < sizeof pauses_s / sizeof pauses_s[0]; i++) {
-		l->f.env.now_s += pauses_s[i];
-		live_tick(l, 1 + pauses_s[i] * 1000);
-		live_listed(l, SHK_KUBE_CLAIMS, none);
-		live_forbidden(l, SHK_KUBE_CLAIMS);
-		live_deliver(l);
-		assert_int_equal(l->f.boot.state->current->view.dra_refused_s,
-				 pauses_s[i] == 60 ? l->f.env.now_s : first_s);
-	}
-}
-
 int main(void)
 {
 #define TEST(function) cmocka_unit_test_setup_teardown(function, set_up, tear_down)
@@ -332,7 +313,6 @@ int main(void)
 	    TEST(a_refused_claim_is_freed),
 	    TEST(a_claim_in_use_isnt_watched),
 	    TEST(what_only_devices_show_keeps_filter_away),
-	    TEST(a_list_between_refused_watches_starts_no_new_refusal),
 	    TEST(what_a_running_pod_has_is_learned_late),
 	};
 

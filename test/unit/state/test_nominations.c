@@ -244,6 +244,34 @@ static enum shk_reason prospect_of(const struct live *l, const char *uid)
 	return refusal;
 }
 
+#define DEVICE(name)                                                                               \
+	"{\"name\":\"" name "\",\"attributes\":{\"type\":{\"string\":\"gpu\"},"                    \
+	"\"productName\":{\"string\":\"NVIDIA A100-SXM4-80GB\"}}}"
+#define DEVICES DEVICE("gpu-0") "," DEVICE("gpu-1") "," DEVICE("gpu-2") "," DEVICE("gpu-3")
+
+static void it_outlasts_a_refusal_on_a_dra_node(void **state)
+{
+	struct live *l = *state;
+
+	live_raw(l, SHK_KUBE_NODES, SHK_FACT_PUT,
+		 "{\"metadata\":{\"name\":\"dra\"},\"status\":{\"allocatable\":{\"cpu\":\"96\"},"
+		 "\"conditions\":[{\"type\":\"Ready\",\"status\":\"True\"}]}}");
+	live_raw(l, SHK_KUBE_DEVICE_CLASSES, SHK_FACT_PUT,
+		 "{\"metadata\":{\"name\":\"gpu.nvidia.com\"},"
+		 "\"spec\":{\"extendedResourceName\":\"nvidia.com/gpu\"}}");
+	live_raw(l, SHK_KUBE_SLICES, SHK_FACT_PUT,
+		 "{\"metadata\":{\"name\":\"dra\"},\"spec\":{\"driver\":\"gpu.nvidia.com\","
+		 "\"nodeName\":\"dra\",\"pool\":{\"name\":\"dra\"},\"devices\":[" DEVICES "]}}");
+	see(l, "urgent", "", NULL, "dra");
+	live_forbidden(l, SHK_KUBE_CLAIMS);
+	live_deliver(l);
+	assert_int_equal(prospect_of(l, "urgent"), SHK_FITS);
+	see(l, "urgent", "", NULL, NULL);
+	live_tick(l, 1000);
+	live_tick(l, 10 * FREE_MS);
+	assert_string_equal(kept_on(l), "dra");
+}
+
 /* Otherwise the pod would preempt a second time once the permission is back. */
 static void it_outlasts_a_refused_dra_kind(void **state)
 {
@@ -288,6 +316,8 @@ int main(void)
 	    cmocka_unit_test_setup_teardown(it_ends_when_the_quota_is_used_up_elsewhere,
 					    live_set_up, live_tear_down),
 	    cmocka_unit_test_setup_teardown(it_outlasts_a_refused_dra_kind, live_set_up,
+					    live_tear_down),
+	    cmocka_unit_test_setup_teardown(it_outlasts_a_refusal_on_a_dra_node, live_set_up,
 					    live_tear_down),
 	    cmocka_unit_test_setup_teardown(the_scheduler_has_the_last_word, live_set_up,
 					    live_tear_down),
