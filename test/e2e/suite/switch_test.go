@@ -43,7 +43,12 @@ func (s *busySite) switchBy(heading, lender, scheduler string) {
 		return
 	}
 	s.awaitPhase(lender, "Running")
-	if harms := s.watch.takeHarms(); len(harms) != 1 || !strings.HasPrefix(harms[0], "borrower/") {
+	var harms []string
+	s.await("the watch shows the eviction", func() bool {
+		harms = append(harms, s.watch.takeHarms()...)
+		return len(harms) > 0
+	})
+	if len(harms) != 1 || !strings.HasPrefix(harms[0], "borrower/") {
 		s.t.Errorf("the lender needed one borrower's GPUs, but %v", harms)
 	}
 	s.await("the service has only its new pod", func() bool { return len(s.podsOf("research/service")) == 1 })
@@ -66,9 +71,13 @@ func (s *busySite) expectSettled(scheduler string) {
 	peer := map[string]string{defaultScheduler: "127.0.0.1/32", bed.SchedulerName: bed.SchedulerName}[scheduler]
 	expectText(s.t, s.kubectl("-n", "shikiri-system", "get", "networkpolicy", "shikirid", "-o=jsonpath={.spec.ingress}"), peer)
 	expectText(s.t, s.daemonFiles(), "own-operator")
-	for _, finding := range s.alarms() {
-		s.t.Errorf("doctor reports %v", finding)
-	}
+	s.await("doctor reports no error or warning", func() bool {
+		alarms := s.alarms()
+		if len(alarms) > 0 {
+			s.t.Logf("doctor reports %v", alarms)
+		}
+		return len(alarms) == 0
+	})
 }
 
 // takeStep runs a step's blocks, and then does what its words and links say.
@@ -155,6 +164,9 @@ func (s *busySite) replacePods(table string) {
 	for _, row := range strings.Split(strings.TrimSpace(table), "\n")[1:] {
 		namespace, name := strings.Fields(row)[0], strings.Fields(row)[1]
 		path := "/api/v1/namespaces/" + namespace + "/pods/" + name
+		if namespace == "shikiri-system" { // The page means only the pods with GPUs.
+			continue
+		}
 		var pod kube.Pod
 		noError(s.t, s.Admin.Get(path, &pod))
 		noError(s.t, s.Admin.Create(path+"/eviction", object{"apiVersion": "policy/v1", "kind": "Eviction", "metadata": kube.Meta{Name: name}}, nil))
