@@ -235,7 +235,11 @@ static enum shk_status ask_api(struct shk_step *step, const struct shk_bind_ask 
 static struct shk_gifts given(struct shk_step *step, const struct shk_claim *claim,
 			      const struct shk_node *node)
 {
-	return shk_gifts_find(&step->world.next->view, claim->pod, node, &step->arena);
+	struct shk_gifts gifts =
+	    shk_gifts_find(&step->world.next->view, claim->pod, node, &step->arena);
+
+	gifts.is_whole = gifts.is_whole && !shk_claim_to_reread(step, claim->pod);
+	return gifts;
 }
 
 /* Whether a claim of that name says what the pod was given. */
@@ -265,7 +269,8 @@ static void find_out(struct shk_step *step, const struct shk_bind_ask *ask,
 {
 	const struct shk_binding *binding =
 	    shk_bindings_find(&step->state->bindings, ask->args->uid);
-	const char *claim = silent_claim(step, &pod->pod);
+	const char *stale = shk_claim_to_reread(step, &pod->pod);
+	const char *claim = stale ? stale : silent_claim(step, &pod->pod);
 	unsigned looks = binding ? binding->looks : 0;
 	struct shk_op *op;
 

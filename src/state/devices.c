@@ -279,6 +279,22 @@ void shk_claims_recall(struct shk_live *live, const struct shk_edition *edition,
 	shk_arena_fini(&scratch);
 }
 
+const char *shk_claim_to_reread(struct shk_step *step, const struct shk_pod *pod)
+{
+	const struct shk_binding *binding = shk_bindings_find(&step->state->bindings, pod->uid);
+	size_t next = binding ? binding->looks : 0;
+
+	if (next >= pod->n_claims || strchr(pod->claims[next], '/'))
+		return NULL;
+	for (size_t i = 0; i < pod->n_claims; i++) {
+		if (shk_index_get(
+			&step->live->stuck,
+			shk_arena_printf(&step->arena, "%s/%s", pod->namespace_, pod->claims[i])))
+			return pod->claims[next];
+	}
+	return NULL;
+}
+
 static void free_claim(struct shk_step *step, const struct shk_resource_claim *claim)
 {
 	const struct shk_bind_args about = {

@@ -26,6 +26,9 @@ enum shk_status shk_devices_review(struct shk_step *step, struct shk_error *err)
 void shk_claims_stick(struct shk_step *step, const struct shk_pod *pod);
 /* After a restart it may have been any pod that waits. */
 void shk_claims_recall(struct shk_live *live, const struct shk_edition *edition, int64_t now_ms);
+/* After a failed bind, the watch may still show the devices of that attempt. This returns the next
+ * claim that the pod's new bind must read itself, or NULL. */
+const char *shk_claim_to_reread(struct shk_step *step, const struct shk_pod *pod);
 void shk_claims_tick(struct shk_step *step);
 
 #endif

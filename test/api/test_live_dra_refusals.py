@@ -248,7 +248,7 @@ def test_a_binding_is_repeated_with_the_claim_that_was_checked(world, resources)
 
 
 def test_a_bind_is_not_repeated_with_another_device(world):
-    """After a lost Binding, kube-scheduler allocates the claim again before its next bind."""
+    """After a lost Binding, kube-scheduler allocates the claim again. The watch never shows that."""
     daemon = world.start(user=USER, policy=live.QUICK)
     pod = claiming(world, "train", schedulerName="aside")
     give(world, "train", "dra-a", ["gpu-0"], pod)
@@ -263,11 +263,7 @@ def test_a_bind_is_not_repeated_with_another_device(world):
 
     world.api.faults.clear(lost)
     daemon.wait_state(pod, "")
-    world.api.faults.clear()
     daemon.end_quick_policy()
-    give(world, "train", "dra-a", ["gpu-1"], pod)
-    world.api.create(shapes.claim("later"))
-    eventually(lambda: daemon.passes(shapes.pod("probe", {}, resourceClaims=of("later")), ["dra-a"]), "the claims are seen")
     assert daemon.bind_error(pod, "dra-a") == ""
     assert (daemon.state(pod), names(daemon.allocation(pod))) == ("bound", ["gpu-1"])
 
