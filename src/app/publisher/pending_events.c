@@ -187,6 +187,15 @@ make_event(const struct target *target, const struct shk_explanation *why, struc
 	return event;
 }
 
+/* A group's obstacles share one code, although waiting helps with only some of them. */
+static uint64_t hash_cause(const struct shk_explanation *why)
+{
+	bool is_of_group =
+	    strcmp(why->code, shk_reason_row(SHK_REASON_GROUP_DOES_NOT_FIT)->code) == 0;
+
+	return shk_str_hash(is_of_group ? why->headline : why->code);
+}
+
 /* false: its event has to wait. */
 static bool check_target(const struct shk_publisher_round *round, const struct target *target,
 			 struct shk_write_budget *budget)
@@ -194,7 +203,7 @@ static bool check_target(const struct shk_publisher_round *round, const struct t
 	const struct shk_explanation *why = shk_publisher_explain(round, target->pod);
 	struct shk_event_history *history = &target->record->history;
 
-	if (shk_event_history_see(history, shk_str_hash(why->code), round->moment.now_s)) {
+	if (shk_event_history_see(history, hash_cause(why), round->moment.now_s)) {
 		const struct shk_kube_request event = make_event(target, why, round->arena);
 
 		if (!shk_publisher_send(round, budget, &event))
