@@ -151,6 +151,8 @@ CAUSES = {
              "Group train needs at least 5 gpuEquivalents, but its PriorityBand strict may not borrow. The guarantee of tenant lab is 4"),
     "kept": (two(), (owner("lab", 4, 4), owner("keeper", 3), tenant("guest")), members(4, 2),
              NEVER + "GPUs are kept for other tenants' guarantees"),
+    "kept, beside a sound selector": ([*two(labelled(node("n2", 4), rack="a")), labelled(node("n3", 4), rack="a")], (owner("lab", 4, 4), owner("keeper", 7), tenant("guest")),
+                                      members(4, 2, nodeSelector={"rack": "a"}), NEVER + "GPUs are kept for other tenants' guarantees"),
     "packing": (two(), LENDER, members(3, 3, 2), CROWD.format(3)),
     "cpu of all": (two(), LENDER, [cpu(one, 10) for one in members(1, 1, 1)], NEVER + "together its pods get InsufficientResources. On n1: requests 10 of cpu, 6 free"),
     "closed by a taint": (two(tainted(node("n2", 4), "special")), LENDER, members(4, 4),
@@ -297,3 +299,7 @@ def test_the_event_and_the_gpu_quota_say_the_same(world):
     eventually(lambda: all(any(note.startswith(expected) for note in of_pod) for of_pod in notes()), notes)
     eventually(lambda: expected in str(test_gpu_quota.status(world, "lab")), "the GPUQuota has it")
     assert {f"{code}: {text}" for code, text in answers(daemon, pods)} == {expected}
+
+    daemon.apply(listed(tenant("lab", quota={"gpuEquivalents": {"ceiling": 4}})))
+    world.api.set_node("cards-a", labels={"rack": "typo"})
+    eventually(lambda: any("the ceiling of tenant lab is 4" in note for note in notes()[0]), notes, timeout=150)  # It waits a minute.

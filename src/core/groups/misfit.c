@@ -339,7 +339,8 @@ static struct shk_refusal find_closed_node(struct proof *proof, size_t set, uint
 }
 
 /* It also names what closes other nodes to one of these sets. A taint or a NodePool comes first,
- * because the pod's owner does not see it in the manifest. */
+ * because the pod's owner does not see it in the manifest. If there is another cause, a selector is
+ * probably meant as it is. */
 static struct shk_misfit tell_crowd(struct proof *proof, size_t first, size_t end)
 {
 	const uint64_t causes[] = {SHK_REASON_BIT(NODE_TAINTED) |
@@ -347,7 +348,7 @@ static struct shk_misfit tell_crowd(struct proof *proof, size_t first, size_t en
 				   ~SHK_REASON_BIT(RESOURCE_NOT_OFFERED)};
 	const char *condition = tell_condition(proof);
 
-	for (size_t i = 0; i < sizeof causes / sizeof causes[0]; i++) {
+	for (size_t i = 0; i < (condition ? 1 : sizeof causes / sizeof causes[0]); i++) {
 		for (size_t set = first; set < end; set++) {
 			const struct shk_refusal closed = find_closed_node(proof, set, causes[i]);
 
