@@ -121,6 +121,17 @@ def with_lost_gpu(one):
     return one
 
 
+def with_rdma(one, healthy):
+    one["status"]["capacity"]["rdma/ib"], one["status"]["allocatable"]["rdma/ib"] = "1", str(healthy)
+    return one
+
+
+def needing_rdma(pods):
+    for one in pods:
+        one["spec"]["containers"][0]["resources"]["limits"]["rdma/ib"] = "1"
+    return pods
+
+
 def apart(pods):
     term = {"topologyKey": "kubernetes.io/hostname", "labelSelector": {"matchLabels": {"shikiri.dev/pod-group": "train"}}}
     for one in pods:
@@ -172,6 +183,10 @@ CAUSES = {
     "the lost node that it needs": (borrowed(cordoned(tainted(node("n0", 4), "special")), node("n1", 4), cordoned(node("n2", 4))), LENDER, members(4, 4),
                                     "Group train does not fit as a whole while node n2 is out of service (Cordoned)"),
     "lost GPU": (two(with_lost_gpu(node("n2", 4))), LENDER, members(4, 4), "Group train does not fit as a whole while node n2 has lost GPUs"),
+    "lost RDMA device": (borrowed(with_rdma(node("n1", 4), 1), with_rdma(node("n2", 4), 0)), LENDER, needing_rdma(members(4, 4)),
+                         "Group train does not fit as a whole while node n2 has lost devices"),
+    "a lost device that it does not need": (borrowed(with_rdma(node("n1", 4), 0), cordoned(node("n2", 4))), LENDER, members(4, 4),
+                                            "Group train does not fit as a whole while node n2 is out of service (Cordoned)"),
     "tainted DRA device": (test_dra_devices.cluster(n1=[shapes.device(0)], n2=[shapes.device(0), shapes.device(1, taints=[{"key": "xid", "effect": "NoSchedule"}])]),
                            (tenant("lab"),), members(1, 2), "Group train does not fit as a whole while node n2 has lost GPUs"),
     "GPU that is not listed": (two(labelled(node("n2", 3), **{GPU + ".count": "4"})), LENDER, members(4, 4),

@@ -31,7 +31,7 @@ struct shk_group_obstacles {
 	struct shk_empty_cluster *plain;
 	struct shk_empty_cluster *in_service; /* Its nodes may take any MIG layout. */
 	struct shk_empty_cluster *repaired;   /* It also has the nodes and GPUs that are lost. */
-	bool *is_impaired;     /* By node, this says that it is out of service or has lost GPUs. */
+	bool *is_impaired;     /* By node, this says that it is out of service or lacks devices. */
 	bool *is_unknown;      /* By node, this says that repairing it has failed. */
 	struct shk_map shapes; /* Groups of one shape share a finding. */
 	struct finding *findings;
@@ -233,6 +233,16 @@ static bool is_impaired(const struct shk_view *view, const struct shk_node_base 
 	       has_lost_devices(base) || lacks_labelled_gpus(view, base);
 }
 
+/* A member may also need other devices, such as RDMA adapters. */
+static bool has_unhealthy_resource(const struct shk_node_base *base)
+{
+	for (size_t i = 0; base->n_pools > 0 && i < base->facts->n_resources; i++) {
+		if (base->facts->resources[i].allocatable < base->facts->resources[i].capacity)
+			return true;
+	}
+	return false;
+}
+
 static const struct shk_node_base *repair(const struct shk_view *view,
 					  const struct shk_node_base *base, struct shk_arena *arena)
 {
@@ -302,7 +312,9 @@ static void repair_cluster(struct shk_group_obstacles *obstacles)
 	obstacles->is_impaired = SHK_NEW_ARRAY(obstacles->arena, view->n_nodes, bool);
 	obstacles->is_unknown = SHK_NEW_ARRAY(obstacles->arena, view->n_nodes, bool);
 	for (size_t i = 0; i < view->n_nodes; i++) {
-		obstacles->is_impaired[i] = is_impaired(view, view->nodes[i]->base);
+		const struct shk_node_base *base = view->nodes[i]->base;
+
+		obstacles->is_impaired[i] = is_impaired(view, base) || has_unhealthy_resource(base);
 		has_impaired |= obstacles->is_impaired[i];
 	}
 	if (has_impaired)
@@ -326,13 +338,19 @@ static const struct shk_node_base *find_impaired(const struct shk_group_obstacle
 
 	for (size_t i = 0; i < obstacles->view->n_nodes; i++) {
 		const struct shk_node_base *base = obstacles->view->nodes[i]->base;
+		const struct shk_node *unrepaired = obstacles->in_service->draft.nodes[i];
+		bool lacks_gpus;
 
 		if (!obstacles->is_impaired[i])
 			continue;
+		lacks_gpus = is_impaired(obstacles->view, base);
 		if (!first)
 			first = base;
 		for (size_t set = 0; set < job->n_sets; set++) {
-			if (could_serve(obstacles->repaired->draft.nodes[i], job->sets[set].claim,
+			const struct shk_claim *claim = job->sets[set].claim;
+
+			if ((lacks_gpus || shk_fit_check(claim, unrepaired, NULL) != SHK_FITS) &&
+			    could_serve(obstacles->repaired->draft.nodes[i], claim,
 					job->who.tenant_name))
 				return base;
 		}
@@ -342,11 +360,13 @@ static const struct shk_node_base *find_impaired(const struct shk_group_obstacle
 
 /* --- findings --------------------------------------------------------------------------------- */
 
-static const char *tell_outage(const struct shk_node_base *base, struct shk_arena *arena)
+static const char *tell_outage(const struct shk_view *view, const struct shk_node_base *base,
+			       struct shk_arena *arena)
 {
+	const char *loss = is_impaired(view, base) ? "has lost GPUs" : "has lost devices";
 	const char *what =
 	    shk_node_in_service(base)
-		? "has lost GPUs"
+		? loss
 		: shk_arena_printf(arena, "is out of service (%s)", shk_node_state(base));
 
 	return shk_arena_printf(arena, "does not fit as a whole while node %s %s",
@@ -384,7 +404,7 @@ static struct finding find_misfit(struct shk_group_obstacles *obstacles, struct 
 		return (struct finding){SHK_GROUP_OBSTACLE_LASTING, later};
 	return (struct finding){
 	    SHK_GROUP_OBSTACLE_OUTAGE,
-	    {.text = tell_outage(find_impaired(obstacles, job), obstacles->arena),
+	    {.text = tell_outage(obstacles->view, find_impaired(obstacles, job), obstacles->arena),
 	     .has_no_node = now.has_no_node}};
 }
 
