@@ -238,6 +238,20 @@ def test_a_group_that_fits_later_is_told_that_free_gpus_are_kept(make_daemon, ot
     assert code == "GroupDoesNotFit" and claim_of(code, text) == "wait" and ("kept for guarantees" in text) == is_kept
 
 
+GRANT = {"apiVersion": "shikiri.dev/v1", "kind": "Grant", "metadata": {"name": "deadline"},
+         "spec": {"tenant": "keeper", "unit": "gpuEquivalents", "guaranteed": 3, "until": "2099-01-01T00:00:00Z", "reason": "paper"}}
+
+
+@pytest.mark.parametrize("cluster, documents, sizes", [
+    (two(), (owner("keeper", 0), GRANT), (4, 2)),
+    ([*borrowed(node("n1", 4)), cordoned(node("n2", 4)), pod("keeper", "own", 4, "n2")], (owner("keeper", 4),), (2, 2))],
+    ids=["a grant ends", "the guarantee is in use on a cordoned node"])
+def test_gpus_that_are_not_kept_for_good_are_no_obstacle(make_daemon, cluster, documents, sizes):
+    pods = members(*sizes)
+    told = answers(make_daemon(cluster + pods, listed(tenant("lab"), tenant("guest"), *documents)), pods)
+    assert {claim_of(*one) for one in told} == {"wait"}, told
+
+
 def test_a_suspended_tenant_hears_that_first(make_daemon):
     pods = members(4, 2)
     assert {code for code, _ in answers(make_daemon(two() + pods, listed(tenant("lab", suspended=True))), pods)} == {"TenantSuspended"}

@@ -373,6 +373,27 @@ static const char *tell_outage(const struct shk_view *view, const struct shk_nod
 				base->facts->name, what);
 }
 
+static bool has_granted_guarantee(const struct shk_group_obstacles *obstacles)
+{
+	const struct shk_documents *documents = obstacles->view->tenancy->documents;
+
+	for (size_t i = 0; i < documents->n_grants; i++) {
+		if (documents->grants[i].guaranteed > 0 &&
+		    documents->grants[i].until_s > obstacles->now_s)
+			return true;
+	}
+	return false;
+}
+
+/* GPUs that are kept for a grant are free again once it expires. */
+static struct finding conclude(const struct shk_group_obstacles *obstacles,
+			       struct shk_misfit misfit)
+{
+	if (misfit.is_kept && has_granted_guarantee(obstacles))
+		return (struct finding){0};
+	return (struct finding){SHK_GROUP_OBSTACLE_LASTING, misfit};
+}
+
 static struct finding find_misfit(struct shk_group_obstacles *obstacles, struct job *job)
 {
 	struct shk_like_members *sets =
@@ -396,12 +417,15 @@ static struct finding find_misfit(struct shk_group_obstacles *obstacles, struct 
 	if (!obstacles->is_impaired)
 		repair_cluster(obstacles);
 	if (!obstacles->repaired)
-		return (struct finding){SHK_GROUP_OBSTACLE_LASTING, now};
+		return conclude(obstacles, now);
 	question.cluster = obstacles->repaired;
 	question.is_unknown = obstacles->is_unknown;
 	later = shk_misfit_find(&question, &job->work);
 	if (later.text)
-		return (struct finding){SHK_GROUP_OBSTACLE_LASTING, later};
+		return conclude(obstacles, later);
+	/* Pods that still run on a closed node use a guarantee, which then keeps fewer GPUs. */
+	if (now.is_kept)
+		return (struct finding){0};
 	return (struct finding){
 	    SHK_GROUP_OBSTACLE_OUTAGE,
 	    {.text = tell_outage(obstacles->view, find_impaired(obstacles, job), obstacles->arena),

@@ -454,7 +454,11 @@ static struct shk_misfit prove(struct proof *proof)
 	if (shk_packing_search(&proof->packing, 0) == SHK_PACKING_FITS)
 		return misfit;
 	misfit.text = tell_sums(proof);
-	return misfit.text || proof->has_unknown_node ? misfit : find_crowd(proof);
+	if (misfit.text || proof->has_unknown_node)
+		return misfit;
+	misfit = find_crowd(proof);
+	misfit.is_kept = proof->packing.limit == SHK_REASON_QUOTA_BORROW_UNAVAILABLE;
+	return misfit;
 }
 
 struct shk_misfit shk_misfit_find(const struct shk_misfit_question *question, int64_t *work)

@@ -30,6 +30,7 @@ struct shk_misfit {
 	const char *rest; /* It is NULL if the sentence names no member. */
 	size_t set;       /* The member is the first of this set. */
 	bool has_no_node; /* No node suits that member. */
+	bool is_kept;     /* The cause is that GPUs are kept for other tenants' guarantees. */
 };
 
 /* Adds the cost in node checks to *work. The texts are in the cluster's arena. */
