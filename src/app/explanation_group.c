@@ -66,10 +66,22 @@ static bool is_entitled(struct inquiry *q)
 	       (q->member->entry->state == SHK_ENTRY_UNFIT && inquiry_reclaim(q)->is_entitled);
 }
 
+/* Reclaim evicts nothing for a group whose members are missing or disagree. */
+static void replace_reclaim_reason(struct inquiry *q)
+{
+	if (q->decision.furthest != SHK_REASON_RECLAIM_NEEDED || !q->member || !q->pod->group)
+		return;
+	if (q->member->entry->state == SHK_ENTRY_INCOMPLETE)
+		q->decision.furthest = SHK_REASON_GROUP_INCOMPLETE;
+	else if (q->member->entry->state == SHK_ENTRY_INVALID)
+		q->decision.furthest = SHK_REASON_INVALID_REQUEST;
+}
+
 void inquiry_find_obstacle(struct inquiry *q)
 {
 	const struct shk_group_obstacle *obstacle = find_obstacle(q, true);
 
+	replace_reclaim_reason(q);
 	if (!shk_group_obstacle_replaces(obstacle, q->decision.furthest) ||
 	    (obstacle->kind == SHK_GROUP_OBSTACLE_GUARANTEE && is_entitled(q)))
 		return;

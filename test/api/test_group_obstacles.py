@@ -216,6 +216,17 @@ def test_no_note_blames_borrowers_but_filter_replies_as_for_one_pod(make_daemon,
     assert "ReclaimNeeded" in daemon.extender.post("/scheduler/v1/filter", shapes.args(pods[0], ["n1", "n2"])).text
 
 
+@pytest.mark.parametrize("sizes, code", [(("3", "3"), "GroupIncomplete"), (("2", "3"), "InvalidRequest")])
+def test_a_group_that_is_not_whole_does_not_blame_borrowers(make_daemon, tmp_path, sizes, code):
+    pods = members(4, 4)
+    for one, size in zip(pods, sizes, strict=True):
+        one["metadata"]["annotations"]["shikiri.dev/pod-group-size"] = size
+    daemon = make_daemon(two() + pods, listed(*LENDER))
+    assert {told for told, _ in answers(daemon, pods)} == {code}
+    assert {row["code"] for row in dry_run(tmp_path, two(), listed(*LENDER), pods)["pods"]} == {code}
+    assert "ReclaimNeeded" in daemon.extender.post("/scheduler/v1/filter", shapes.args(pods[0], ["n1", "n2"])).text
+
+
 def test_groups_of_one_shape_each_name_their_own_pod(make_daemon):
     pods = members(4, 4, nodeSelector={"rack": "typo"})
     twins = [pod("lab", "a", 4, group=("twin", 2), nodeSelector={"rack": "typo"}), pod("lab", "b", 4, group=("twin", 2))]
