@@ -191,6 +191,8 @@ CAUSES = {
                            (tenant("lab"),), members(1, 2), "Group train does not fit as a whole while node n2 has lost GPUs"),
     "GPU that is not listed": (two(labelled(node("n2", 3), **{GPU + ".count": "4"})), LENDER, members(4, 4),
                                re.compile("Group train does not fit as a whole while node n2 ")),
+    "dead driver": ([*borrowed(node("n1", 4)), shapes.node("n2", {}, {GPU + ".present": "true"})], LENDER, members(4, 4),
+                    re.compile("Group train does not fit as a whole while node n2 ")),
     "too large with the lost node too": (two(cordoned(node("n2", 4))), LENDER, members(4, 4, 4), "Group train needs at least 12 GPUs, but the cluster has 8"),
     "guarantee": (two(), (owner("lab", 4, 4), tenant("guest")), members(4, 4), re.compile(BEYOND)),
 }

@@ -215,7 +215,8 @@ static bool has_lost_devices(const struct shk_node_base *base)
 	return false;
 }
 
-/* A GPU that the driver no longer finds is missing from the capacity too. */
+/* A GPU that the driver no longer finds is missing from the capacity too. Without a driver, only
+ * the GPU Operator's own label is left. */
 static bool lacks_labelled_gpus(const struct shk_view *view, const struct shk_node_base *base)
 {
 	const struct shk_pool *pool = shk_node_pool(base, SHK_RESOURCE_GPU);
@@ -223,8 +224,11 @@ static bool lacks_labelled_gpus(const struct shk_view *view, const struct shk_no
 	int64_t count = shk_node_count_gpus(base, view->tenancy->documents, &scratch);
 
 	shk_arena_fini(&scratch);
-	return count > 0 &&
-	       (base->offered == 0 || (base->n_pools == 1 && pool && pool->capacity < count));
+	if (base->offered == 0)
+		return count > 0 ||
+		       shk_str_equals(
+			   shk_labels_get(&base->facts->labels, "nvidia.com/gpu.present"), "true");
+	return base->n_pools == 1 && pool && pool->capacity < count;
 }
 
 static bool is_impaired(const struct shk_view *view, const struct shk_node_base *base)
