@@ -54,7 +54,7 @@ def test_a_trial_that_is_undone_charges_a_claim_once(make_daemon):
     pods = [member(name, 2, ns="red", priority=9) for name in "pq"]
     report = plan(daemon, {"apiVersion": "v1", "kind": "List", "items": pods})
     assert plan(daemon, member("p", 1, ns="red", priority=9))["pods"][0]["verdict"] == "FitsWithPreemption"
-    assert "only 0 of 2 pods" in report["pods"][0]["detail"]
+    assert {(row["verdict"], row["detail"]) for row in report["pods"]} == {("NoFit", "Group train needs at least 2 GPUs, but the cluster has 1")}
     assert {row["after"] for row in report["quota"]} == {"1"}
 
 
