@@ -433,6 +433,23 @@ static bool is_of_node(const struct fault_spec *fault)
 	       fault->kind >= LOSE_DEVICES;
 }
 
+static void impair_api(const struct fault_spec *fault, bool begins)
+{
+	int for_ms = begins ? fault->for_s * SECOND : 0;
+
+	if (fault->kind == REFUSE_DRA) {
+		if (begins)
+			api_refuse_dra(fault->target, world.now_ms + for_ms);
+		disturb(for_ms + 30 * SECOND); /* The daemon asks again after so long. */
+	} else if (fault->kind == LOSE_RESPONSES) {
+		world.loses_responses_ms = later(world.loses_responses_ms, world.now_ms + for_ms);
+		disturb(for_ms + 12 * SECOND);
+	} else {
+		api_delay_watch(fault->kind == LATE_PODS ? "pods" : "nodes", world.now_ms + for_ms);
+		disturb(for_ms);
+	}
+}
+
 static void inject(const struct fault_spec *fault, bool begins)
 {
 	int for_ms = begins ? fault->for_s * SECOND : 0;
@@ -468,16 +485,8 @@ static void inject(const struct fault_spec *fault, bool begins)
 		daemon_replace_documents();
 	} else if (fault->kind == RESTART) {
 		restart(fault, begins);
-	} else if (fault->kind == REFUSE_DRA) {
-		if (begins)
-			api_refuse_dra(fault->target, world.now_ms + for_ms);
-		disturb(for_ms + 30 * SECOND); /* The daemon asks again after so long. */
-	} else if (fault->kind == LOSE_RESPONSES) {
-		world.loses_responses_ms = later(world.loses_responses_ms, world.now_ms + for_ms);
-		disturb(for_ms + 12 * SECOND);
 	} else {
-		api_delay_watch(fault->kind == LATE_PODS ? "pods" : "nodes", world.now_ms + for_ms);
-		disturb(for_ms);
+		impair_api(fault, begins);
 	}
 }
 
