@@ -107,10 +107,15 @@ func TestEvictionsTakeBorrowersFirst(t *testing.T) {
 	for _, reclaim := range []string{"evict", "report"} {
 		t.Run(reclaim, func(t *testing.T) {
 			b := evictionBed(t, reclaim, 2, lending("serve", 8), lending("lab", 2))
-			borrowers := runGuests(b, 8, gpus(1, pinnedTo("n-0"), bed.Aged(time.Hour)))
+			borrowers := runGuests(b, 8, gpus(1, pinnedTo("n-0"), bed.Aged(time.Hour), stoppingOnCue))
+			for _, borrower := range borrowers {
+				defer b.Fleet.StopContainers(borrower)
+			}
 			guaranteed := []*kube.Pod{resident(b, "lab", "service", gpu.Card, 2, urgent),
 				resident(b, "serve", "service", gpu.Card, 2, urgent), resident(b, "serve", "job", gpu.Card, 4, 0)}
-			b.Running(b.Pod("serve", "replica", gpu.Card, 1, bed.WithPriority(urgent)))
+			replica := b.Pod("serve", "replica", gpu.Card, 1, bed.WithPriority(urgent))
+			stopVictims(b, replica, borrowers...)
+			b.Running(replica)
 			onlyEvicted(b, guaranteed)
 			expectEvictions(b, borrowers, 1)
 		})

@@ -2,6 +2,7 @@ package suite
 
 import (
 	"fmt"
+	"slices"
 	"testing"
 	"time"
 
@@ -40,6 +41,24 @@ func TestWaitsNotForAnotherTenantsStuckPod(t *testing.T) {
 func stoppingSlowly(pod *kube.Pod) {
 	bed.WithGrace(600)(pod)
 	bed.StoppingFor(10 * time.Minute)(pod)
+}
+
+// stoppingOnCue makes a victim that counts as quick, but outlasts bed.Patience unless stopVictims ends it.
+func stoppingOnCue(pod *kube.Pod) {
+	bed.WithGrace(90)(pod)
+	bed.StoppingFor(90 * time.Second)(pod)
+}
+
+// stopVictims ends the evicted pods among those, once shikirid has seen that the preemptor waits for them.
+// If they were gone before its watch showed the preemptor, that pod could preempt on a second node.
+func stopVictims(b *bed.Bed, preemptor *kube.Pod, pods ...*kube.Pod) {
+	b.T.Helper()
+	awaitExplanation(b, preemptor, "whose grace period ends by")
+	for _, pod := range pods {
+		if evicted(b, pod) {
+			b.Fleet.StopContainers(pod)
+		}
+	}
 }
 
 // With equal priorities, kube-scheduler itself prefers the node of the slow pod, which is the youngest.
@@ -137,20 +156,22 @@ func TestWaitsNotForASlowVictimThatFreesTooLittle(t *testing.T) {
 			jobs := runGuests(b, 3, gpus(2, pinnedTo("n-0"), bed.WithPriority(cheap)))
 			slow := resident(b, "guest", "slow", gpu.Card, 2, cheapest, stoppingSlowly, pinnedTo("n-0"))
 			defer b.Fleet.StopContainers(slow)
+			var quick []*kube.Pod
 			for i := range 4 {
-				jobs = append(jobs, resident(b, "guest", fmt.Sprint("dear-", i), gpu.Card, 2, dear))
+				quick = append(quick, resident(b, "guest", fmt.Sprint("dear-", i), gpu.Card, 2, dear, stoppingOnCue))
+				defer b.Fleet.StopContainers(quick[i])
 			}
 			replica := gpus(2, bed.WithPriority(urgent), ofOneService)
 			// The replicas come one by one, because a slow watch can cost a burst a spare victim.
 			awaitExplanation(b, b.Create(replica.pod("serve", "web-first")), "whose grace period ends by")
 			service := podSet{b, "serve", "web"}
 			for i := range 3 {
-				b.Create(replica.pod("serve", fmt.Sprint("web-", i)))
+				stopVictims(b, b.Create(replica.pod("serve", fmt.Sprint("web-", i))), quick...)
 				awaitBound(i+1, service)
 			}
 			b.Fleet.StopContainers(slow)
 			awaitBound(4, service)
-			expectEvictions(b, append(jobs, slow), 4)
+			expectEvictions(b, slices.Concat(jobs, quick, []*kube.Pod{slow}), 4)
 		})
 	}
 }
