@@ -114,7 +114,7 @@ static const char *warn_of_dra(const struct cli_assessment *a)
 	for (size_t i = 0; i < cluster->n_pods; i++) {
 		const struct shk_pod *pod = &cluster->pods[i];
 
-		if (!shk_pod_is_placed(pod) || (pod->n_claims == 0 && !pod->device_claim))
+		if (!shk_pod_is_placed(pod) || !shk_pod_has_claims(pod))
 			continue;
 		if (cluster->n_claims > 0 && cluster->n_slices > 0 && cluster->n_device_classes > 0)
 			return "the packing estimate does not move pods that use DRA";

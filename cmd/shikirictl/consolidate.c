@@ -5,6 +5,7 @@
 #include "shikiri/base/sort.h"
 #include "shikiri/base/units.h"
 #include "shikiri/core/fit.h"
+#include "shikiri/core/request.h"
 #include "shikiri/core/trust.h"
 
 struct workload {
@@ -130,7 +131,7 @@ static struct bin *find_target(const struct packer *packer, const struct bin *fr
 	const struct shk_pod *pod = workload->pod;
 
 	/* A ResourceClaim is allocated on its node, and a static pod belongs to its kubelet. */
-	if (pod->n_claims > 0 || pod->device_claim || shk_str_equals(pod->owner.kind, "Node"))
+	if (shk_pod_has_claims(pod) || shk_str_equals(pod->owner.kind, "Node"))
 		return NULL;
 	for (size_t i = packer->n_bins; i > 0; i--) {
 		struct bin *bin = &packer->bins[i - 1];
