@@ -348,14 +348,20 @@ static void reject_for_member(struct planner *planner, const struct plan_group *
 	bool lacks_room =
 	    !planner->draft.view.not_ready &&
 	    (row.outcome == SHK_OUTCOME_NO_FIT || row.outcome == SHK_OUTCOME_QUOTA_EXCEEDED);
+	const char *refusal = shk_arena_printf(planner->arena, "%s gets %s%s%s", row.name,
+					       shk_reason_row(row.reason)->code,
+					       row.detail[0] ? ": " : "", row.detail);
 	const char *text = shk_arena_printf(
-	    planner->arena, "only %zu of %zu pods of group %s fit; %s gets %s%s%s%s",
-	    trial->most_placed, group->n, group->first->group->name, row.name,
-	    shk_reason_row(row.reason)->code, row.detail[0] ? ": " : "", row.detail,
-	    list_other_reasons(&row, planner->arena));
+	    planner->arena, "only %zu of %zu pods of group %s fit; %s%s", trial->most_placed,
+	    group->n, group->first->group->name, refusal, list_other_reasons(&row, planner->arena));
 
+	text = tell_obstacle(group, row.reason, text);
+	/* A group beyond its guarantee could still borrow, so name the quota that forbids that. */
+	if (text == group->obstacle.text && group->obstacle.kind == SHK_GROUP_OBSTACLE_GUARANTEE &&
+	    row.outcome == SHK_OUTCOME_QUOTA_EXCEEDED)
+		text = shk_arena_printf(planner->arena, "%s. Its pod %s", text, refusal);
 	reject(planner, group, lacks_room ? SHK_REASON_GROUP_DOES_NOT_FIT : row.reason, row.outcome,
-	       tell_obstacle(group, row.reason, text));
+	       text);
 }
 
 /* Returns whether the group has its verdict. */

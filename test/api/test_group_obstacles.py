@@ -218,6 +218,14 @@ def test_no_note_blames_borrowers_but_filter_replies_as_for_one_pod(make_daemon,
     assert "ReclaimNeeded" in daemon.extender.post("/scheduler/v1/filter", shapes.args(pods[0], ["n1", "n2"])).text
 
 
+@pytest.mark.parametrize("documents, code", [((owner("lab", 8, ceiling=8),), "QuotaCeiling"),
+                                             ((owner("lab", 8), band("strict", 0, 0, mayBorrow=False)), "BandMayNotBorrow")])
+def test_a_dry_run_also_names_the_quota_that_keeps_a_group_from_borrowing(tmp_path, documents, code):
+    cluster = [*(node(f"n{i}", 4) for i in range(4)), pod("lab", "old", 4, "n0")]
+    detail, = {row["detail"] for row in dry_run(tmp_path, cluster, listed(*documents), members(4, 4))["pods"]}
+    assert detail.startswith(f"{BEYOND}. Its pod train-1 gets {code}: requests 4 of gpuEquivalents"), detail
+
+
 @pytest.mark.parametrize("sizes, code", [(("3", "3"), "GroupIncomplete"), (("2", "3"), "InvalidRequest")])
 def test_a_group_that_is_not_whole_does_not_blame_borrowers(make_daemon, tmp_path, sizes, code):
     pods = members(4, 4)
