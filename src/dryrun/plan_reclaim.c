@@ -5,8 +5,7 @@
 
 #define CAREFUL_WORK INT64_C(50000) /* for one job; see struct shk_reclaim_limits */
 #define TOLD_TO_BORROWERS                                                                          \
-	(SHK_HINDRANCE_CLOSED_NODE | SHK_HINDRANCE_SHORTAGE | SHK_HINDRANCE_OWN_GUARANTEE |        \
-	 SHK_HINDRANCE_BACKOFF)
+	(SHK_HINDRANCE_SHORTAGE | SHK_HINDRANCE_OWN_GUARANTEE | SHK_HINDRANCE_BACKOFF)
 
 static bool may_reclaim(const struct planner *planner, const struct shk_reclaim_job *job)
 {
@@ -68,7 +67,9 @@ struct shk_reclaim_result shk_planner_reclaim(struct planner *planner, struct sh
 	result = shk_reclaim_diagnose(&cluster, job, limits, planner->arena);
 	shk_draft_drop(&draft);
 	(void)shk_planner_examine(planner, result.work); /* for its caveat */
-	if (result.n_victims > 0 || result.closed_node)
+	if (result.closed_node)
+		shk_planner_caveat(planner, "%s", shk_reclaim_await_sentence(&result));
+	else if (result.n_victims > 0)
 		name_hindrances(planner,
 				result.hindrances & (job->is_entitled ? ~0U : TOLD_TO_BORROWERS));
 	if (result.hindrances || result.n_victims == 0)

@@ -108,3 +108,11 @@ struct shk_reclaim_result shk_reclaim_await_node(const struct shk_reclaim_cluste
 	}
 	return result;
 }
+
+const char *shk_reclaim_await_sentence(const struct shk_reclaim_result *result)
+{
+	if (result->n_steps > 0)
+		return shk_hindrances_sentence(SHK_HINDRANCE_CLOSED_NODE);
+	return "Nothing is evicted for the pod for up to two minutes, because it may fit on a node "
+	       "with DRA devices";
+}
