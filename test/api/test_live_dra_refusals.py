@@ -168,6 +168,7 @@ def test_a_refusal_evicts_nobody_for_a_pod_that_a_dra_node_may_take(world, kind,
     answer = json.loads(explanation(daemon, owed))
     assert all(words in json.dumps(answer) for words in ("it may fit on a node with DRA devices", f"no permission to list {kind}"))
     assert not answer["unblockers"] and plans(daemon) == []
+    assert f"no permission to list {kind}" in daemon.admin.post(API + "/dry-runs", shapes.pod("p", {GPU: 1})).text
     predicted = daemon.admin.post(API + "/dry-runs", shapes.pod("p", {GPU: 3}, owed["metadata"]["namespace"])).text
     assert f"no permission to list {kind}" in predicted
     assert "it may fit on a node with DRA devices" in predicted and "just closed" not in predicted
