@@ -226,6 +226,12 @@ def test_a_dry_run_also_names_the_quota_that_keeps_a_group_from_borrowing(tmp_pa
     assert detail.startswith(f"{BEYOND}. Its pod train-1 gets {code}: requests 4 of gpuEquivalents"), detail
 
 
+def test_a_dry_run_names_a_spent_budget_once_and_not_the_guarantee(tmp_path):
+    documents = listed(owner("lab", 4, budget={"gpuHours": "0", "period": "month"}))
+    detail, = {row["detail"] for row in dry_run(tmp_path, [node("n1", 4), node("n2", 4)], documents, members(4, 4))["pods"]}
+    assert detail.count("BudgetSpent") == 1 and BEYOND not in detail, detail
+
+
 @pytest.mark.parametrize("sizes, code", [(("3", "3"), "GroupIncomplete"), (("2", "3"), "InvalidRequest")])
 def test_a_group_that_is_not_whole_does_not_blame_borrowers(make_daemon, tmp_path, sizes, code):
     pods = members(4, 4)
