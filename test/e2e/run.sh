@@ -8,6 +8,7 @@ usage: test/e2e/run.sh [GO TEST FLAG]...      such as -run TestChurn
 
   SHIKIRI_BUILD            build folder of meson, set up with -Dfailpoints=true (build-release)
   SHIKIRI_E2E_KUBERNETES   release to run with (1.36.3); --full adds 1.34.4, 1.37.2 and 1.38.0-rc.0
+  SHIKIRI_E2E_LAG          longest random delay of the API server's responses and watch events to shikirid, such as 200ms (none)
   SHIKIRI_E2E_CHURN        duration of the churn test (30s)
   SHIKIRI_E2E_PODS         backlog of the benchmarks TestAThousandPods (1000), TestDeepQueueDelay (2000) and TestDeepQueueOrder (10000)
   SHIKIRI_E2E_ROUNDS       rounds of TestAThousandPods (9), TestSinglePodsBesideGroups (6), TestDeepQueueDelay (at most 8) and TestAgainstQuotasAndKueue (5)

@@ -13,6 +13,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"time"
 
 	"shikiri.dev/e2e/cluster"
 	"shikiri.dev/e2e/daemon"
@@ -217,6 +218,14 @@ func (b *Bed) startProxy() {
 	b.T.Cleanup(func() { lines.Close() })
 	b.Proxy, err = proxy.Start(b.Server, b.CA.PEM, certificate, lines)
 	b.Must(err)
+	if text := os.Getenv(envLag); text != "" {
+		lag, err := time.ParseDuration(text)
+		if err != nil || lag < 0 {
+			b.T.Fatalf("%s is %q, but must be a duration such as 200ms", envLag, text)
+		}
+		b.Proxy.Lag(lag)
+		b.Setup.Direct = false
+	}
 }
 
 // TokenFile and CAFile are what shikirid's kubeconfig refers to.

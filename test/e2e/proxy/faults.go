@@ -2,9 +2,11 @@ package proxy
 
 import (
 	"crypto/tls"
+	"math/rand/v2"
 	"net/http"
 	"slices"
 	"strings"
+	"time"
 )
 
 // Inject adds a fault. What it returns takes the fault away and says how often it was done.
@@ -74,6 +76,19 @@ func (p *Proxy) Hold(held bool) {
 	} else {
 		close(p.flowing)
 	}
+}
+
+// Lag delays every response, and every event of a watch, by a random time of at most longest.
+func (p *Proxy) Lag(longest time.Duration) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.lag = longest
+}
+
+func (p *Proxy) nextLag() time.Duration {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return rand.N(p.lag + 1)
 }
 
 // Present changes the certificate for connections to come.

@@ -45,6 +45,7 @@ type Proxy struct {
 	statuses    map[int]int // of the API server's answers, and of ERROR events in watches
 	calls       []string
 	flowing     chan struct{} // closed while watches get what the API server sends
+	lag         time.Duration
 }
 
 // Start listens on a free loopback port with that certificate, in front of upstream. Every call and every
@@ -143,6 +144,9 @@ func (p *Proxy) ask(ctx context.Context, r *http.Request, body []byte) (*http.Re
 	return response, nil
 }
 
+// catchUp is how long a response flows after each lag, so that a watch's lags do not add up.
+const catchUp = 5 * time.Millisecond
+
 func (p *Proxy) relay(w http.ResponseWriter, r *http.Request, response *http.Response) {
 	watch := strings.Contains(r.URL.RawQuery, "watch=")
 	for name, values := range response.Header {
@@ -152,8 +156,13 @@ func (p *Proxy) relay(w http.ResponseWriter, r *http.Request, response *http.Res
 	flush := http.NewResponseController(w)
 	_ = flush.Flush() // a watch may have nothing to say for long
 	buffer := make([]byte, 64<<10)
+	var resumed time.Time
 	for {
 		n, err := response.Body.Read(buffer)
+		if time.Since(resumed) > catchUp {
+			pause(r.Context(), p.nextLag())
+			resumed = time.Now()
+		}
 		if watch {
 			p.await(r.Context())
 		}

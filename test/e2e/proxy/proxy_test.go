@@ -80,6 +80,24 @@ func TestAFaultWearsOff(t *testing.T) {
 	}
 }
 
+// The sum of twenty random lags is less than the longest in one of 20! runs.
+func TestResponsesLagButArriveWhole(t *testing.T) {
+	const longest = 20 * time.Millisecond
+	p, _ := between(t, func(http.ResponseWriter, *http.Request) {})
+	p.Lag(longest)
+	began := time.Now()
+	for range 20 {
+		got := httptest.NewRecorder()
+		p.relay(got, httptest.NewRequest("GET", "/pods", nil), &http.Response{StatusCode: 200, Body: io.NopCloser(strings.NewReader("body"))})
+		if got.Body.String() != "body" {
+			t.Errorf("the response is %q", got.Body)
+		}
+	}
+	if took := time.Since(began); took < longest {
+		t.Errorf("twenty responses took only %s", took)
+	}
+}
+
 // between puts a proxy in front of an API server that does that.
 func between(t *testing.T, serve http.HandlerFunc) (*Proxy, *http.Client) {
 	upstream := httptest.NewTLSServer(serve)
