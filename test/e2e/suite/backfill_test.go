@@ -19,8 +19,10 @@ func TestBackfill(t *testing.T) {
 	long := runPods(b, "red", "long", 1, gpus(1))
 	large := submitPods(b, lender.Name, "large", 1, gpus(8))
 	large.awaitRejection("")
+	awaitExplanation(b, &large.all()[0], "state:Pending")
 	small := submitPods(b, "red", "small", 2, gpus(1, bed.WithGrace(10)))
 	small.awaitRejection("Queued")
+	awaitExplanation(b, &small.all()[0], "activeDeadlineSeconds")
 	if advice := string(b.Ctl("explain", "pod", "red/small-0")); !strings.Contains(advice, `"activeDeadlineSeconds":3890`) {
 		t.Errorf("explain names no deadline:\n%s", advice)
 	}

@@ -57,6 +57,7 @@ func acrossARefusedList(t *testing.T, kind string, atStart bool) {
 	}
 	resident := b.Pod("red", "resident", "", 0, bed.ClaimingLike("card"), shares, on("shared"))
 	b.Running(resident)
+	b.JudgeLedger()
 	before := rowOf(b, resident)
 
 	restore := withholdKind(b, kind)

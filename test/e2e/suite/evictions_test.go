@@ -33,11 +33,12 @@ func evictionBed(t *testing.T, reclaim string, n int, tenants ...bed.Tenant) *be
 
 func pinnedTo(node string) bed.Option { return bed.Selecting("kubernetes.io/hostname", node) }
 
-// runGuests returns when n pods of a tenant without a guarantee are running.
+// runGuests returns when shikirid sees that n pods of a tenant without a guarantee are running.
 func runGuests(b *bed.Bed, n int, r request) (pods []*kube.Pod) {
 	b.T.Helper()
 	for _, pod := range submitPods(b, "guest", "job", n, r).all() {
 		b.Running(&pod)
+		awaitExplanation(b, &pod, "state:Running")
 		pods = append(pods, &pod)
 	}
 	return pods

@@ -19,12 +19,13 @@ const (
 	urgent   = bed.TopPriority
 )
 
-// resident is a pod that runs.
+// resident returns a pod that shikirid has seen running, so that it can be a victim.
 func resident(b *bed.Bed, tenant, name, resource string, n, priority int, options ...bed.Option) *kube.Pod {
 	b.T.Helper()
 	options = append(options, bed.WithPriority(priority), bed.Labelled(bed.App, name))
 	pod := b.Pod(tenant, name, resource, n, options...)
 	b.Running(pod)
+	awaitExplanation(b, pod, "state:Running")
 	return pod
 }
 

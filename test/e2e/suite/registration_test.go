@@ -34,9 +34,11 @@ func TestRegistersFromTheGeneratedConfiguration(t *testing.T) {
 				t.Errorf("allocation is %q", allocation)
 			}
 			for _, verb := range []string{"filter", "prioritize", "bind"} {
-				if n, err := b.Daemon.Metric("shikiri_extender_requests_total", fmt.Sprintf("verb=%q", verb)); err != nil || n == 0 {
-					t.Errorf("%s was asked %v times (%v)", verb, n, err)
-				}
+				bed.Await(t, "a call of "+verb+" is counted", bed.Patience, func() bool {
+					n, err := b.Daemon.Metric("shikiri_extender_requests_total", fmt.Sprintf("verb=%q", verb))
+					b.Must(err)
+					return n > 0
+				})
 			}
 		})
 	}

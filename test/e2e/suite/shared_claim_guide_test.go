@@ -35,6 +35,8 @@ func TestTheGuidesSharedClaim(t *testing.T) {
 	}
 	teams := []bed.Tenant{atMost("red", 1, bed.Equivalents), atMost("blue", 1, bed.Equivalents)}
 	b := bed.Make(t, bed.Setup{Tenants: teams, Nodes: nodes("n", 1, gpu.Claimed(gpu.Whole(4)))})
+	// This claim comes first, because a pod whose claim shikirid has not seen is rejected with NotReady.
+	b.Claim("red", "second", bed.Devices(gpu.ClassCard, 1))
 	var taken []string
 	for _, team := range teams {
 		var given []string
@@ -46,6 +48,5 @@ func TestTheGuidesSharedClaim(t *testing.T) {
 		}
 		taken = append(taken, given[0])
 	}
-	b.Claim("red", "second", bed.Devices(gpu.ClassCard, 1))
 	b.WaitingFor(b.Pod("red", "on-second", "", 0, bed.Claiming("second")), "QuotaCeiling")
 }

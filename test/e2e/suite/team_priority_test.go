@@ -31,15 +31,14 @@ func TestAHigherPriorityStartsBesideItsTeamsSweep(t *testing.T) {
 	for range 16 {
 		s.submit("lab")
 	}
-	bed.Await(t, "the job holds back the sweep", bed.Patience, func() bool {
-		return strings.Contains(string(b.Ctl("explain", "pod", next.Key())), "kept for its waiting job of a higher priority")
-	})
+	awaitExplanation(b, next, "kept for its waiting job of a higher priority")
 
 	// The sweep's backlog could refill every GPU that these pods leave.
 	for _, pod := range s.running {
 		b.AskDelete(pod)
 	}
 	b.Running(next)
+	awaitExplanation(b, next, "The pod is bound to")
 	if answer := string(b.Ctl("explain", "pod", next.Key())); !strings.Contains(answer, "borrowed") {
 		t.Fatalf("the sweep has taken the job's guarantee:\n%s", answer)
 	}
