@@ -357,7 +357,8 @@ static void reject_for_member(struct planner *planner, const struct plan_group *
 
 	text = tell_obstacle(group, row.reason, text);
 	/* A group beyond its guarantee could still borrow, so name the quota that forbids that. */
-	if (text == group->obstacle.text && group->obstacle.kind == SHK_GROUP_OBSTACLE_GUARANTEE &&
+	if (group->obstacle.kind == SHK_GROUP_OBSTACLE_GUARANTEE &&
+	    shk_group_obstacle_replaces(&group->obstacle, row.reason) &&
 	    row.outcome == SHK_OUTCOME_QUOTA_EXCEEDED)
 		text = shk_arena_printf(planner->arena, "%s. Its pod %s", text, refusal);
 	reject(planner, group, lacks_room ? SHK_REASON_GROUP_DOES_NOT_FIT : row.reason, row.outcome,
