@@ -13,7 +13,6 @@ import (
 	"strings"
 	"sync"
 	"testing"
-	"time"
 
 	"shikiri.dev/e2e/cluster"
 	"shikiri.dev/e2e/daemon"
@@ -80,7 +79,7 @@ func Make(t *testing.T, setup Setup) *Bed {
 	b.Must(os.RemoveAll(b.Folder)) // a ledger of an earlier run
 	b.Must(os.MkdirAll(b.Folder, 0o700))
 	b.makeNamespaces()
-	b.startProxy()
+	b.Proxy = StartProxy(t, b.ControlPlane, b.Folder)
 	b.prepareDaemon()
 	b.startFleet()
 	t.Cleanup(b.finish)
@@ -208,26 +207,6 @@ func (b *Bed) remember(tenant Tenant) {
 	b.tenants[tenant.Name] = tenant
 }
 
-func (b *Bed) startProxy() {
-	pair, err := b.CA.Serving("proxy")
-	b.Must(err)
-	certificate, err := pair.TLS()
-	b.Must(err)
-	lines, err := os.Create(filepath.Join(b.Folder, "proxy.log"))
-	b.Must(err)
-	b.T.Cleanup(func() { lines.Close() })
-	b.Proxy, err = proxy.Start(b.Server, b.CA.PEM, certificate, lines)
-	b.Must(err)
-	if text := os.Getenv(envLag); text != "" {
-		lag, err := time.ParseDuration(text)
-		if err != nil || lag < 0 {
-			b.T.Fatalf("%s is %q, but must be a duration such as 200ms", envLag, text)
-		}
-		b.Proxy.Lag(lag)
-		b.Setup.Direct = false
-	}
-}
-
 // TokenFile and CAFile are what shikirid's kubeconfig refers to.
 func (b *Bed) TokenFile() string { return filepath.Join(b.Folder, "token") }
 func (b *Bed) CAFile() string    { return filepath.Join(b.Folder, "api-ca.crt") }
@@ -241,7 +220,7 @@ func (b *Bed) prepareDaemon() {
 	b.Must(os.WriteFile(b.CAFile(), b.CA.PEM, 0o600))
 	kubeconfig := filepath.Join(b.Folder, "shikirid.kubeconfig")
 	server := b.Proxy.URL()
-	if b.Setup.Direct {
+	if b.Setup.Direct && Lag(b.T) == 0 {
 		server = b.Server
 	}
 	b.Must(cluster.Kubeconfig{Server: server, CAFile: b.CAFile(), TokenFile: b.TokenFile()}.Write(kubeconfig))
@@ -282,7 +261,6 @@ func (b *Bed) finish() {
 	}
 	b.forgetClaims()
 	b.stopFleet()
-	b.Proxy.Stop()
 	if b.T.Failed() {
 		b.T.Logf("logs: %s and %s", b.Folder, b.plane.Folder)
 	}

@@ -18,7 +18,7 @@ const (
 	envBuild        = "SHIKIRI_BUILD"            // meson's build folder, with failpoints
 	envSource       = "SHIKIRI_SOURCE"           // top of the tree
 	envFolder       = "SHIKIRI_E2E_FOLDER"       // for data and logs
-	envLag          = "SHIKIRI_E2E_LAG"          // The proxy delays responses by up to this duration.
+	envLag          = "SHIKIRI_E2E_LAG"          // The proxy delays responses to shikirid by up to this duration.
 )
 
 // plane is the control plane that all tests of a run share, and what is in it for all of them.

@@ -78,14 +78,17 @@ func (p *Proxy) Hold(held bool) {
 	}
 }
 
-// Lag delays every response, and every event of a watch, by a random time of at most longest.
+// Lag delays every response to shikirid, and every event of its watches, by a random time of at most longest.
 func (p *Proxy) Lag(longest time.Duration) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.lag = longest
 }
 
-func (p *Proxy) nextLag() time.Duration {
+func (p *Proxy) nextLag(r *http.Request) time.Duration {
+	if !strings.HasPrefix(r.UserAgent(), "shikirid") {
+		return 0
+	}
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return rand.N(p.lag + 1)

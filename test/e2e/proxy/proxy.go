@@ -160,7 +160,7 @@ func (p *Proxy) relay(w http.ResponseWriter, r *http.Request, response *http.Res
 	for {
 		n, err := response.Body.Read(buffer)
 		if time.Since(resumed) > catchUp {
-			pause(r.Context(), p.nextLag())
+			pause(r.Context(), p.nextLag(r))
 			resumed = time.Now()
 		}
 		if watch {

@@ -85,10 +85,15 @@ func TestResponsesLagButArriveWhole(t *testing.T) {
 	const longest = 20 * time.Millisecond
 	p, _ := between(t, func(http.ResponseWriter, *http.Request) {})
 	p.Lag(longest)
+	request := httptest.NewRequest("GET", "/pods", nil)
+	if lag := p.nextLag(request); lag != 0 {
+		t.Errorf("another client lags by %s", lag)
+	}
+	request.Header.Set("User-Agent", "shikirid/1")
 	began := time.Now()
 	for range 20 {
 		got := httptest.NewRecorder()
-		p.relay(got, httptest.NewRequest("GET", "/pods", nil), &http.Response{StatusCode: 200, Body: io.NopCloser(strings.NewReader("body"))})
+		p.relay(got, request, &http.Response{StatusCode: 200, Body: io.NopCloser(strings.NewReader("body"))})
 		if got.Body.String() != "body" {
 			t.Errorf("the response is %q", got.Body)
 		}

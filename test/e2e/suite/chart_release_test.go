@@ -70,6 +70,11 @@ func newHelmRelease(t *testing.T, moreNodes ...kubelet.Node) *helmRelease {
 	r := &helmRelease{ControlPlane: plane, t: t, helmPath: outputOf(t, inSource("test/tool.sh"), "helm"),
 		podIP: fmt.Sprintf("127.1.%d.%d", rand.N(256), 1+rand.N(254)), pods: map[string]deployedPod{}}
 	r.runtime = sandbox.Runtime{Plane: plane, Namespace: "shikiri-system", Hosts: r.podIP + " " + serviceHost + "\n"}
+	if bed.Lag(t) > 0 {
+		proxied := *plane
+		proxied.Server = bed.StartProxy(t, plane, folder).URL()
+		r.runtime.Plane = &proxied
+	}
 	r.image, _, _ = unpackImage(t)
 	r.schedulerImage = sandbox.Image{Root: t.TempDir(), Path: "/"}
 	outputOf(t, "cp", plane.Binary, r.schedulerImage.Root+"/controlplane")
