@@ -34,6 +34,10 @@ func (r *helmRelease) runInOneShell(scripts []string) []string {
 	return strings.Split(string(out), "\f")
 }
 
+// A reader takes longer than shikirid's watch does, and so sees no warning about the new namespace.
+const awaitNamespace = `for _ in {1..300}; do [[ $(api /warnings) == *"has no namespace"* ]] || break; sleep 0.1; done
+`
+
 // TestAPIGuide follows docs/guide/api.md. A json block there is the output of the sh block before it.
 func TestAPIGuide(t *testing.T) {
 	r := newHelmRelease(t, node("gpu-small", gpu.Whole(4)))
@@ -49,7 +53,11 @@ func TestAPIGuide(t *testing.T) {
 		case "yaml":
 			config = block[3]
 		case "sh":
-			scripts = append(scripts, block[3])
+			script := block[3]
+			if strings.Contains(script, "kubectl create namespace") {
+				script += awaitNamespace
+			}
+			scripts = append(scripts, script)
 		case "json":
 			shown[len(scripts)-1] = block[3]
 		}
