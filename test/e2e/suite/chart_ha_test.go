@@ -74,8 +74,7 @@ func TestChartMovesToPostgreSQLAndBack(t *testing.T) {
 	r.deleteReplica("shikirid-2")
 	r.awaitEndpoint("shikirid-3")
 	r.bindAndEdit("after-failover")
-	report, _ := r.tryCtl("doctor", "-o", "json")
-	expectText(t, report, `"error": 0`)
+	expectText(t, r.doctorAfterBind(), `"error": 0`)
 	r.expectLimitedWrites()
 
 	r.expectRefusal("stop shikirid before")

@@ -97,6 +97,16 @@ func (r *helmRelease) expectPodsWaitForTheJob() {
 	}
 }
 
+// doctorAfterBind returns doctor's report once shikirid has answered its first bind.
+func (r *helmRelease) doctorAfterBind() (report string) {
+	r.t.Helper()
+	bed.Await(r.t, "doctor sees a bind", bed.Patience, func() bool {
+		report, _ = r.tryCtl("doctor", "-o", "json")
+		return !strings.Contains(report, `"id": "BindNotCalled"`)
+	})
+	return report
+}
+
 func (r *helmRelease) install() {
 	expectText(r.t, r.deploy("install", "--create-namespace"), "kubectl label namespace research shikiri.dev/guarded=true")
 	noError(r.t, r.Admin.Merge("/api/v1/namespaces/research", object{"metadata": object{"labels": object{"shikiri.dev/guarded": "true"}}}))
@@ -106,7 +116,7 @@ func (r *helmRelease) install() {
 	r.awaitAdmission("other", "")
 	r.submit("first")
 	r.awaitBound("first")
-	if report, _ := r.tryCtl("doctor", "-o", "json"); !strings.Contains(report, `"error": 0`) ||
+	if report := r.doctorAfterBind(); !strings.Contains(report, `"error": 0`) ||
 		regexp.MustCompile(`"id": "(Policies|Namespaces|NetworkPolicy)`).MatchString(report) {
 		r.t.Error(report)
 	}

@@ -14,6 +14,7 @@ func TestDoctorFindsNothingWhereNothingIs(t *testing.T) {
 	b := bed.Make(t, bed.Setup{Tenants: strangers(), Nodes: nodes("n", 2, gpu.Whole(1)),
 		Policy: map[string]map[string]any{"units": {"pricesPerHour": map[string]any{"NVIDIA-H100-80GB-HBM3": "3.1"}}}})
 	b.Running(b.Pod("red", "first", gpu.Card, 1))
+	awaitCall(b, "bind")
 	for _, finding := range b.Doctor(b.SchedulerConfig("second", "--scheduler-name", bed.SchedulerName)) {
 		t.Errorf("%s %s: %s", finding.Severity, finding.ID, finding.What)
 	}

@@ -50,6 +50,16 @@ func asked(b *bed.Bed, method, part string) int {
 	return n
 }
 
+// awaitCall waits until shikirid has answered a call of that verb. A pod can run before its bind is answered.
+func awaitCall(b *bed.Bed, verb string) {
+	b.T.Helper()
+	bed.Await(b.T, "shikirid answers "+verb, bed.Patience, func() bool {
+		n, err := b.Daemon.Metric("shikiri_extender_requests_total", fmt.Sprintf("verb=%q", verb))
+		b.Must(err)
+		return n > 0
+	})
+}
+
 const quiet = 3 * time.Second
 
 // filtersWithin counts the filter calls of a while.

@@ -1,7 +1,6 @@
 package suite
 
 import (
-	"fmt"
 	"strings"
 	"testing"
 
@@ -34,11 +33,7 @@ func TestRegistersFromTheGeneratedConfiguration(t *testing.T) {
 				t.Errorf("allocation is %q", allocation)
 			}
 			for _, verb := range []string{"filter", "prioritize", "bind"} {
-				bed.Await(t, "a call of "+verb+" is counted", bed.Patience, func() bool {
-					n, err := b.Daemon.Metric("shikiri_extender_requests_total", fmt.Sprintf("verb=%q", verb))
-					b.Must(err)
-					return n > 0
-				})
+				awaitCall(b, verb)
 			}
 		})
 	}

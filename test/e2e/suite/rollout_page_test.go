@@ -5,6 +5,9 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
+
+	"shikiri.dev/e2e/bed"
 )
 
 const wayBack = ", back" // after a heading, names the part of its section that undoes it
@@ -87,7 +90,15 @@ func (p *rolloutPage) expectAllBlocksRan() {
 // expectNoAlarm allows doctor's notes, SharedDisguised and these warnings. The page must list each warning.
 func (p *rolloutPage) expectNoAlarm(warnings ...string) {
 	p.t.Helper()
-	for _, finding := range p.alarms() {
+	// These two findings can appear while shikirid has not yet learned of a Binding.
+	isEarly := func(finding bed.Finding) bool {
+		return finding.ID == "BindNotCalled" || finding.ID == "OtherScheduler"
+	}
+	alarms := p.alarms()
+	for end := time.Now().Add(bed.Patience); slices.ContainsFunc(alarms, isEarly) && time.Now().Before(end); {
+		alarms = p.alarms()
+	}
+	for _, finding := range alarms {
 		isExpected := slices.Contains(append(warnings, "SharedDisguised"), finding.ID) && strings.Contains(p.text, "\n| `"+finding.ID+"` |")
 		if finding.Severity != "warning" || !isExpected {
 			p.t.Errorf("doctor reports %v", finding)
