@@ -11,11 +11,13 @@ import (
 // The steps of a bind, in their order. shikirid dies at one, and comes back to what it left. The watch may
 // tell of the bound pod before the API server's reply does; held, the reply is what tells.
 var steps = []struct {
-	name string
-	held bool
+	name    string
+	held    bool
+	batched bool // shikirid passes this step once for all the binds of a batch.
 }{
-	{name: "bind-received"}, {name: "bind-decided"}, {name: "bind-reserved"}, {name: "bind-committed"}, {name: "bind-sent"},
-	{name: "bind-replied", held: true}, {name: "bind-confirmed"}, {name: "bind-answered"},
+	{name: "bind-received"}, {name: "bind-decided"}, {name: "bind-reserved"}, {name: "bind-committed", batched: true},
+	{name: "bind-sent"}, {name: "bind-replied", held: true},
+	{name: "bind-confirmed", batched: true}, {name: "bind-answered", batched: true},
 }
 
 func TestKilledAtEachStepOfABind(t *testing.T) {

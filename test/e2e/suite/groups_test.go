@@ -34,7 +34,11 @@ func TestPodGroups(t *testing.T) {
 			if step.name != "bind-sent" {
 				bed.FullOnly(b.T)
 			}
-			killBetweenBinds(b, step.name)
+			failpoint := step.name + ":2"
+			if step.batched {
+				failpoint = step.name // The whole group can be in one batch.
+			}
+			killBetweenBinds(b, failpoint)
 		})
 	}
 }
@@ -101,9 +105,9 @@ func killWithMemberUnbound(b *bed.Bed) {
 }
 
 // Whether a member was bound before the crash is a matter of timing. Only if none was may the rival start first.
-func killBetweenBinds(b *bed.Bed, step string) {
+func killBetweenBinds(b *bed.Bed, failpoint string) {
 	b.Must(b.Daemon.Stop())
-	b.Daemon.Failpoint = step + ":2"
+	b.Daemon.Failpoint = failpoint
 	b.Must(b.Daemon.Start())
 	b.Daemon.Failpoint = ""
 	group := submitPods(b, "red", "group", 4, gpus(4, inGroup("group", 4)))
