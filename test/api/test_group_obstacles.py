@@ -11,7 +11,7 @@ import shapes
 import test_dra_devices
 import test_gpu_quota
 from harness import API
-from live import GPU, eventually
+from live import GPU, SHARED, eventually
 from test_cli import ctl
 from test_dry_run import plan
 from test_explain_causes import cpu, node
@@ -226,6 +226,52 @@ def test_a_dry_run_also_names_the_quota_that_keeps_a_group_from_borrowing(tmp_pa
     assert detail.startswith(f"{BEYOND}. Its pod train-1 gets {code}: requests 4 of gpuEquivalents"), detail
 
 
+def codes(daemon, pods):
+    """Each member's code, once the lists and its explanation agree on it."""
+    answers(daemon, pods)
+    rows = waiting(daemon, *(one["metadata"]["name"] for one in pods))
+    for row in rows:
+        assert daemon.admin.get(f"{API}/pods/lab/{row['name']}/explanation").json()["code"] == row["code"]
+    return [row["code"] for row in rows]
+
+
+def on_replicas(one):
+    one["spec"]["containers"][0]["resources"] = {"limits": {SHARED: "1"}}
+    return one
+
+
+def with_host_port(one):
+    one["spec"]["containers"][0]["ports"] = [{"containerPort": 80, "hostPort": 80}]
+    return one
+
+
+# Each guarantee has room for the first member, but not for the second.
+OWN_LIMITS = {
+    "band": ([node("n1", 8), node("n2", 8), pod("lab", "old", 6, "n1")], (owner("lab", 8), band("strict", 0, 0, mayBorrow=False)),
+             members(1, 4), "BandMayNotBorrow"),
+    "nothing to borrow": ([*borrowed(node("n1", 4)), node("n2", 4)], (owner("lab", 2, 2), owner("keeper", 2), tenant("guest")),
+                          members(1, 4), "QuotaBorrowUnavailable"),
+    "kept pool": ([node("n1", 4), shapes.time_sliced("s1"), shapes.time_sliced("s2"), pod("guest", "secret", 1, "s2", SHARED)],
+                  (owner("lab", 1, unit=GPU), owner("keeper", 4, unit=SHARED), tenant("guest")),
+                  [members(1, 1)[0], on_replicas(members(1, 1)[1])], "QuotaBorrowUnavailable"),
+}
+
+
+@pytest.mark.parametrize("limit", OWN_LIMITS)
+def test_only_the_member_that_quota_stops_keeps_its_code(make_daemon, limit):
+    cluster, documents, pods, code = OWN_LIMITS[limit]
+    daemon = make_daemon(cluster + pods, listed(*documents))
+    assert codes(daemon, pods) == ["GroupDoesNotFit", code]
+    assert [BEYOND in text for _, text in sorted(answers(daemon, pods), key=lambda one: one[0] == code)] == [True, False]
+
+
+def test_the_guarantee_is_named_before_a_host_port_that_reclaim_would_free(make_daemon):
+    pods = [with_host_port(one) for one in members(4, 4)]
+    cluster = [with_host_port(one) if one["kind"] == "Pod" else one for one in two()]
+    (code, text), = answers(make_daemon(cluster + pods, listed(owner("lab", 4, 4), tenant("guest"))), pods)
+    assert code == "GroupDoesNotFit" and text.startswith(BEYOND)
+
+
 def test_a_dry_run_names_a_spent_budget_once_and_not_the_guarantee(tmp_path):
     documents = listed(owner("lab", 4, budget={"gpuHours": "0", "period": "month"}))
     detail, = {row["detail"] for row in dry_run(tmp_path, [node("n1", 4), node("n2", 4)], documents, members(4, 4))["pods"]}
@@ -339,19 +385,22 @@ def test_a_lost_gpu_does_not_read_as_lasting_for_a_torchrun_job(make_daemon, tmp
 
 # --- kubectl ---
 
+def submit(world, pods):
+    """Creates the pods so that their events are due. Returns a function that lists each pod's GPUWaiting notes."""
+    for one in pods:
+        one["spec"]["schedulerName"] = "shikiri"
+        one["metadata"]["creationTimestamp"] = pod("lab", "due", 1, age=10)["metadata"]["creationTimestamp"]
+    created = [world.api.create(one) for one in pods]
+    return lambda: [[event["note"] for event in world.events(one, "GPUWaiting")] for one in created]
+
+
 def test_the_event_and_the_gpu_quota_say_the_same(world):
     world.api.create(shapes.namespace("lab"))
     pods = [owned(one, "Job") for one in members(4, 4, nodeSelector={"rack": "typo"})]
     daemon = world.start(documents=listed(tenant("lab")), args=test_gpu_quota.ON)
     expected = "GroupDoesNotFit: " + plan(daemon, json.loads(listed(*pods)))["pods"][0]["detail"]
     assert NO_NODE in expected
-    for one in pods:
-        one["spec"]["schedulerName"] = "shikiri"
-        one["metadata"]["creationTimestamp"] = pod("lab", "due", 1, age=10)["metadata"]["creationTimestamp"]
-    created = [world.api.create(one) for one in pods]
-
-    def notes():
-        return [[event["note"] for event in world.events(one, "GPUWaiting")] for one in created]
+    notes = submit(world, pods)
     eventually(lambda: all(any(note.startswith(expected) for note in of_pod) for of_pod in notes()), notes)
     eventually(lambda: expected in str(test_gpu_quota.status(world, "lab")), "the GPUQuota has it")
     assert {f"{code}: {text}" for code, text in answers(daemon, pods)} == {expected}
@@ -359,3 +408,24 @@ def test_the_event_and_the_gpu_quota_say_the_same(world):
     daemon.apply(listed(tenant("lab", quota={"gpuEquivalents": {"ceiling": 4}})))
     world.api.set_node("cards-a", labels={"rack": "typo"})
     eventually(lambda: any("the ceiling of tenant lab is 4" in note for note in notes()[0]), notes, timeout=150)  # It waits a minute.
+
+
+FOUR = {"gpuEquivalents": {"ceiling": 4}}
+SIX_GUARANTEED = {GPU: {"guaranteed": 6, "ceiling": "unlimited"}}
+
+
+@pytest.mark.parametrize("lab, who", [
+    (tenant("lab", SIX_GUARANTEED | FOUR), "Tenant lab"),
+    (tenant("lab", SIX_GUARANTEED, subtenants={"by": "namespace", "default": {"quota": FOUR}}), "Subtenant lab/lab")], ids=["tenant", "subtenant"])
+def test_a_job_at_a_ceiling_is_told_of_that_and_not_of_the_guarantee(world, lab, who):
+    """The guarantee has room for two of the three members, and the ceiling for none."""
+    world.api.create(shapes.namespace("lab"))
+    world.running("old", "cards-a", {GPU: 4}, ns="lab")
+    daemon = world.start(documents=listed(lab), args=test_gpu_quota.ON)
+    pods = torchrun(1, 1, 1)
+    notes = submit(world, pods)
+    (code, text), = answers(daemon, pods)
+    assert code == "QuotaCeiling" and text.startswith(who) and BEYOND not in text, text
+    eventually(lambda: all(any(note.startswith(f"QuotaCeiling: {who}") for note in of_pod) for of_pod in notes()), notes)
+    eventually(lambda: f"QuotaCeiling: {who}" in str(test_gpu_quota.status(world, "lab")), "the GPUQuota has it")
+    assert BEYOND not in str([notes(), test_gpu_quota.status(world, "lab")])
