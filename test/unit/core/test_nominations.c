@@ -91,6 +91,25 @@ static void the_limits_agree_with_filter(void **state)
 	assert_int_equal(shk_quota_check(&limits, other).reason, SHK_FITS);
 }
 
+/* The two free GPUs of n1 would make up for what n2 lacks of the seven that are kept. */
+static void a_borrower_sees_the_shortage_that_the_hold_causes(void **state)
+{
+	const struct shk_moment moment = {.holds = town.holds, .n_holds = 1};
+	const struct shk_asker asker = {.tenant = &town.tenants[1]->tenant, .uid = "ask"};
+	const struct shk_alloc none = {.model = ""};
+	struct shk_limits limits;
+	struct shk_alloc cost;
+
+	(void)state;
+	nominate(true, 7);
+	cost = *town.draft.view.nodes[0]->residents[0].alloc;
+	shk_limits_build(&town.draft.view, &moment, &asker, &town.arena, &limits);
+	assert_true(shk_quota_is_owed(&limits, &cost, &none));
+	town.holds[0].against = 0;
+	shk_limits_build(&town.draft.view, &moment, &asker, &town.arena, &limits);
+	assert_false(shk_quota_is_owed(&limits, &cost, &none));
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -99,6 +118,7 @@ int main(void)
 	    TEST(a_pod_within_its_guarantee_counts_them_as_free),
 	    TEST(a_borrower_does_not_close_the_kept_gpus),
 	    TEST(the_limits_agree_with_filter),
+	    TEST(a_borrower_sees_the_shortage_that_the_hold_causes),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
