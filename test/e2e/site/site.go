@@ -12,9 +12,9 @@ import (
 	"shikiri.dev/e2e/kubelet"
 )
 
-// Controllers run the site's workloads, delete their pods, and fill the roles view and edit.
+// Controllers run the site's workloads, delete their pods, maintain their PodDisruptionBudgets, and fill the roles view and edit.
 const Controllers = "deployment-controller,replicaset-controller,job-controller,garbage-collector-controller," +
-	"namespace-controller,clusterrole-aggregation-controller"
+	"disruption-controller,namespace-controller,clusterrole-aggregation-controller"
 
 // Nodes are those of a variant, which is the path of rename-off or rename-on.
 func Nodes(plane *cluster.ControlPlane, variant string) ([]kubelet.Node, error) {
