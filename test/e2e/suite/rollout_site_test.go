@@ -252,6 +252,13 @@ func (w *podWatch) count(workload string) int {
 	return n
 }
 
+// hasAll says whether the watch knows that these pods run.
+func (w *podWatch) hasAll(pods []kube.Pod) bool {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return !slices.ContainsFunc(pods, func(pod kube.Pod) bool { return w.pods[pod.ID()].ID() == "" })
+}
+
 // takeHarms returns what has happened since the last call.
 func (w *podWatch) takeHarms() (harms []string) {
 	w.mu.Lock()
