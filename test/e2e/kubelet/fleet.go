@@ -14,6 +14,7 @@ import (
 // Annotations on a pod that steer the fake kubelet; the values are durations.
 const (
 	RunFor   = "e2e.shikiri.dev/run-for"   // then it has Succeeded
+	LoadTime = "e2e.shikiri.dev/load-time" // It holds its devices for so long before it runs and is ready.
 	StopTime = "e2e.shikiri.dev/stop-time" // from the deletion to the end of its containers
 	KillTime = "e2e.shikiri.dev/kill-time" // the same, but the pod has then Failed
 	HangTime = "e2e.shikiri.dev/hang-time" // Its containers need so much longer to stop, whatever its grace period is.

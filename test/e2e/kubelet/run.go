@@ -67,6 +67,7 @@ func (r *run) live(ctx context.Context) {
 		r.bury(ctx)
 		return
 	}
+	sleep(ctx, duration(r.pod, LoadTime))
 	r.report(ctx, running(duration(r.pod, Age)))
 	if !r.work(ctx) {
 		// Force-deleted. kubelet forgets the devices as soon as it hears of that, but does not shorten a

@@ -9,6 +9,7 @@ import (
 
 	"shikiri.dev/e2e/bed"
 	"shikiri.dev/e2e/kube"
+	"shikiri.dev/e2e/kubelet"
 )
 
 const (
@@ -79,14 +80,13 @@ func (s *referenceSite) followTheServicesPage() {
 	// A borrower from before the guarantee still has the spare GPU, until the first rollout needs it.
 	s.deploy("team-a", "urgent", a100, "system-node-critical", 4)
 	p.expectUrgentPodsToWait()
-	p.expectHarms("the urgent pods' arrival", "team-b/sweep was evicted")
-	for range 2 {
-		s.rollOut("serving", "chat")
+	for _, version := range []string{"2", "3"} {
+		p.rollOutSlowReplicas(version)
 		p.expectGuaranteedReplicas()
+		p.expectHarms("a rollout", "team-b/sweep was evicted")
 		s.awaitPods("team-b", "sweep", "Running", 0)
 		s.awaitPods("team-a", "urgent", "Running", 2)
 		p.expectUrgentPodsToWait()
-		p.expectHarms("a rollout", "team-b/sweep was evicted")
 	}
 
 	// The first drain leaves three replicas on two nodes, so the second has to move two.
@@ -138,6 +138,15 @@ func (p servicesPage) expectUrgentPodsToWait() {
 		return len(pods) == 4 && !slices.ContainsFunc(pods, func(pod kube.Pod) bool { return pod.Condition("PodScheduled") == nil })
 	})
 	bed.Never(p.T, "an urgent pod gets the spare GPU", quiet, func() bool { return len(p.podsOf("team-a", "urgent", "Running")) > 2 })
+	p.expectHarms("the urgent pods' wait", "team-b/sweep was evicted")
+}
+
+// If replicas started at once, each replacement would be ready before a drain's next eviction, whatever the budget allows.
+func (p servicesPage) rollOutSlowReplicas(version string) {
+	p.T.Helper()
+	annotations := object{"version": version, kubelet.LoadTime: "2s", kubelet.StopTime: "1s"}
+	p.Must(p.Admin.Merge(deploymentPath("serving/chat"), object{"spec": object{"template": object{"metadata": object{"annotations": annotations}}}}))
+	p.kubectl("-n", "serving", "rollout", "status", "deployment", "chat", "--timeout=90s")
 }
 
 // fullestNode returns a node that runs the most replicas.
