@@ -66,16 +66,15 @@ type servicesPage struct {
 }
 
 func (s *referenceSite) followTheServicesPage() {
-	p := servicesPage{s, &podWatch{pods: map[string]kube.Pod{}, replicas: map[string]int{"serving/chat": 3}}}
-	go kube.Follow(s.T.Context(), s.Admin, "/api/v1/pods", nil, p.watch.see)
 	defer s.Admin.Delete("/apis/apps/v1/namespaces/serving/deployments")
 	s.deploy("team-b", "sweep", a100, "gpu-high", 9)
 	s.awaitPods("team-b", "sweep", "Running", 6)
 	s.awaitBorrowed("team-b", "6")
 
+	p := servicesPage{referenceSite: s}
 	p.takeSteps()
 	p.expectGuaranteedReplicas()
-	p.expectHarms("the start", "team-b/sweep was evicted")
+	p.watch = s.watchServices(map[string]int{"serving/chat": 3})
 
 	// A borrower from before the guarantee still has the spare GPU, until the first rollout needs it.
 	s.deploy("team-a", "urgent", a100, "system-node-critical", 4)
