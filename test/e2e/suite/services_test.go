@@ -35,13 +35,11 @@ func (s *referenceSite) deploy(namespace, name, model, priorityClass string, rep
 func (s *referenceSite) lendToAServiceWithABudget() {
 	s.kubectl("-n", "inference", "create", "pdb", "api", "--selector=app=api", "--max-unavailable=1")
 	s.deploy("inference", "api", h100, "gpu-high", 8)
-	s.awaitPods("inference", "api", "Running", 8)
+	replicas := s.awaitPods("inference", "api", "Running", 8)
 	s.awaitBorrowed("inference", "8")
 	s.kubectl("-n", "inference", "wait", "--for=jsonpath={.status.disruptionsAllowed}=1", "pdb/api", "--timeout=90s")
 	s.submit("team-b", "offline")
 	s.awaitPods("team-b", "offline", "Running", 1)
-	service := podSet{s.Bed, "inference", "api"}
-	replicas := service.bound()
 
 	s.submit("team-a", "large")
 	equal := s.awaitPods("team-a", "large", "Pending", 1)[0]
