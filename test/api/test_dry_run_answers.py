@@ -1,0 +1,60 @@
+"""A dry run's words lead to a step that works."""
+import json
+
+import pytest
+
+import shapes
+from shapes import N
+from test_cli import ctl
+from test_reference_site import start
+from town import labelled, tainted
+
+GPU = N + "gpu"
+
+
+def printed(daemon, manifest, *args):
+    return ctl("dry-run", "-f", "-", *args, server=daemon.admin.url, stdin=json.dumps(manifest)).out
+
+
+def requesting(**resources):
+    return shapes.pod("p", {GPU: 1, **resources})
+
+
+def with_memory(node, memory):
+    node["status"]["allocatable"]["memory"] = memory
+    return node
+
+
+# --- details that differ between nodes -------------------------------------------------------------
+
+
+def test_what_each_kind_of_node_offers_is_printed_once(make_daemon):
+    text = printed(start(make_daemon), shapes.pod("p", {N + "mig-1g.5gb": 1}, "team-b"))
+    assert "a100-1: node offers gpu, mig-1g.10gb, mig-3g.40gb only" in text and "h100-1: node offers gpu only" in text
+    assert text.count("node offers") == 2
+
+
+@pytest.mark.parametrize("nodes, pod, details", [
+    ([tainted(shapes.node("a", {}, {}), "control-plane"), tainted(shapes.cards("b"), GPU), shapes.node("c", {}, {})], requesting(),
+     ["a: the pod does not tolerate the taint control-plane:NoSchedule", f"b: the pod does not tolerate the taint {GPU}:NoSchedule"]),
+    ([shapes.cards("a"), with_memory(shapes.cards("b"), "1Ti")], requesting(memory="2Ti"),
+     ["a: requests 2048 GiB of memory, 512 GiB free", "b: requests 2048 GiB of memory, 1024 GiB free"]),
+    ([labelled(shapes.cards("a"), rack="1"), labelled(shapes.cards("b"), zone="x")], shapes.pod("p", {GPU: 1}, nodeSelector={"rack": "1", "zone": "x"}),
+     ["a: the node does not match nodeSelector zone=x", "b: the node does not match nodeSelector rack=1"]),
+], ids=["taint", "resource", "label"])
+def test_the_filter_that_excludes_each_node_is_printed(make_daemon, nodes, pod, details):
+    lines = [line.strip() for line in printed(make_daemon(nodes), pod).splitlines()]
+    assert [line for line in lines if line[:2] in ("a:", "b:", "c:")] == details
+
+
+@pytest.mark.parametrize("n_nodes", [4, 5, 30])
+def test_a_code_gets_at_most_four_details(make_daemon, n_nodes):
+    daemon = make_daemon([with_memory(shapes.cards(f"n{i}"), f"{i + 1}Gi") for i in range(n_nodes)])
+    text = printed(daemon, requesting(memory="2Ti"))
+    assert (text.count("GiB of memory"), text.count("and more; see -o wide")) == (4, n_nodes > 4)
+    assert f"{n_nodes} GiB free" in printed(daemon, requesting(memory="2Ti"), "-o", "wide")
+
+
+def test_a_pod_that_fits_gets_no_details_that_differ(make_daemon):
+    text = printed(make_daemon([tainted(shapes.cards("a"), "x"), tainted(shapes.cards("b"), "y"), shapes.cards("c")]), requesting())
+    assert "would be scheduled on c" in text and "NodeTainted" in text and "NoSchedule" not in text
