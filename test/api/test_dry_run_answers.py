@@ -6,6 +6,8 @@ import pytest
 import shapes
 from shapes import N
 from test_cli import ctl
+from test_dry_run import plan
+from test_explain_guarantees import explain
 from test_reference_site import start
 from town import labelled, tainted
 
@@ -58,3 +60,20 @@ def test_a_code_gets_at_most_four_details(make_daemon, n_nodes):
 def test_a_pod_that_fits_gets_no_details_that_differ(make_daemon):
     text = printed(make_daemon([tainted(shapes.cards("a"), "x"), tainted(shapes.cards("b"), "y"), shapes.cards("c")]), requesting())
     assert "would be scheduled on c" in text and "NodeTainted" in text and "NoSchedule" not in text
+
+
+# --- disguised replicas ----------------------------------------------------------------------------
+
+
+@pytest.mark.parametrize("count", [1, 2, 8])
+def test_a_dry_run_proposes_a_replica_only_for_one_gpu(make_daemon, count):
+    report = plan(start(make_daemon), shapes.pod("p", {GPU: count}, "team-b"))
+    detail, = {node["detail"] for node in report["pods"][0]["nodes"] if node.get("code") == "SharedDisguised"}
+    assert detail.startswith(f"{GPU} here is shared (time-slicing, 4 replicas of each)")
+    assert ("accept-shared" in detail) == ("accept-shared" in json.dumps(report)) == (count == 1)
+
+
+@pytest.mark.parametrize("count, offer", [(1, "accept a shared GPU"), (4, "accept shares instead, several of which may be on one GPU,")])
+def test_explain_says_that_several_shares_can_be_on_one_gpu(make_daemon, count, offer):
+    daemon = make_daemon([shapes.disguised("a"), shapes.pod("p", {GPU: count})])
+    assert f"{offer} with the annotation shikiri.dev/accept-shared" in explain(daemon, ns="vision-train").text
