@@ -8,6 +8,7 @@ import shapes
 from harness import API
 from live import GPU, eventually
 from test_cli import ctl
+from test_dry_run import plan as dry_run
 from test_live_devices import CLASS, add_dra, allocate, give, names, of, place
 from test_live_preempt import preempt
 from test_live_reclaim import DOCUMENTS, EVICT, NODES, fill, in_state, plans
@@ -119,6 +120,21 @@ def test_only_the_pods_that_need_dra_wait(world, kind, at_start):
     assert daemon.verdicts(stranger, ["dra-b"]) == {"dra-b": "TrustBoundary"}
     eventually(lambda: world.nudges(adapter) and world.nudges(by_class), "the waiting pods are retried")
     assert daemon.passes(by_class, ["dra-a"]) == ["dra-a"]
+
+
+def test_no_pod_is_called_too_large_while_a_node_has_unknown_devices(world):
+    daemon = world.start(user=USER, documents=json.dumps(shapes.tenant("vision", ["vision-train"], {"gpuEquivalents": {"ceiling": 2}})))
+    place(world, daemon, world.pod("bound"), "dra-a", "gpu-0")
+
+    def is_too_large():
+        report = dry_run(daemon, shapes.pod("p", {GPU: 64}))
+        assert report["verdict"] == "QuotaExceeded"
+        return "no eligible node has 64" in str(report["caveats"])
+
+    assert is_too_large()
+    withhold(world, "resourceslices")
+    daemon.restart()
+    assert not is_too_large()
 
 
 def test_a_site_without_dra_permissions_reclaims_the_device_plugins_gpus(world):
