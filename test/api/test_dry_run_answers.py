@@ -2,14 +2,17 @@
 import json
 
 import pytest
+import yaml
 
 import shapes
+from reference_site import read
 from shapes import N
 from test_cli import ctl
 from test_dry_run import plan
 from test_explain_guarantees import explain
+from test_node_pools import pool
 from test_reference_site import start
-from town import labelled, tainted
+from town import documents, labelled, tainted
 
 GPU = N + "gpu"
 
@@ -77,3 +80,22 @@ def test_a_dry_run_proposes_a_replica_only_for_one_gpu(make_daemon, count):
 def test_explain_says_that_several_shares_can_be_on_one_gpu(make_daemon, count, offer):
     daemon = make_daemon([shapes.disguised("a"), shapes.pod("p", {GPU: count})])
     assert f"{offer} with the annotation shikiri.dev/accept-shared" in explain(daemon, ns="vision-train").text
+
+
+# --- ResourceNotOffered ----------------------------------------------------------------------------
+
+
+def test_the_detail_names_what_the_selected_nodes_offer(make_daemon):
+    daemon = make_daemon(read("nodes.yaml", "rename-on/nodes.yaml", "cluster.yaml"), yaml.safe_dump_all(read("rename-on/tenants.yaml")))
+    notebook, = read("rename-off/notebook.yaml")
+    detail = plan(daemon, notebook, "?namespace=team-b")["pods"][0]["detail"]
+    assert detail.startswith(f"only excluded nodes offer {GPU}; ") and detail.endswith("; l40s-1: node offers gpu.shared only")
+
+
+@pytest.mark.parametrize("first", [
+    shapes.node("a", {}, {}), tainted(shapes.cards("a"), "dedicated"), labelled(shapes.cards("a"), owner="lab"),
+    shapes.node("a", {GPU: 9}, shapes.gpu_labels(shapes.H100, 8))], ids=["no GPUs", "tainted", "another tenant's", "inconsistent"])
+def test_the_detail_is_about_a_gpu_node_that_the_pod_may_use(make_daemon, first):
+    daemon = make_daemon([first, shapes.mixed("b", {"3g.40gb": 8})], documents(None, pool(tenants=["nlp"])))
+    pod, = plan(daemon, shapes.pod("p", {N + "mig-3g.20gb": 1}))["pods"]
+    assert (pod["code"], pod["detail"]) == ("ResourceNotOffered", "node offers mig-3g.40gb only")
