@@ -99,3 +99,22 @@ def test_the_detail_is_about_a_gpu_node_that_the_pod_may_use(make_daemon, first)
     daemon = make_daemon([first, shapes.mixed("b", {"3g.40gb": 8})], documents(None, pool(tenants=["nlp"])))
     pod, = plan(daemon, shapes.pod("p", {N + "mig-3g.20gb": 1}))["pods"]
     assert (pod["code"], pod["detail"]) == ("ResourceNotOffered", "node offers mig-3g.40gb only")
+
+
+# --- the summary -----------------------------------------------------------------------------------
+
+
+def test_the_summary_of_a_refusal_cites_no_limit_that_has_room(make_daemon):
+    service, = read("rename-off/pool.yaml")
+    service["spec"]["replicas"] = 40
+    report = plan(start(make_daemon), service, "?namespace=inference")
+    assert (report["verdict"], report["summary"]) == ("QuotaExceeded", "32 of 40 pods fit")
+
+
+@pytest.mark.parametrize("replicas, verdict, summary", [
+    (2, "Fits", "2 of 2 pods fit; tenant vision uses 2 of 3 allowed gpuEquivalents afterwards"),
+    (4, "QuotaExceeded", "3 of 4 pods fit; tenant vision uses 3 of 3 allowed gpuEquivalents afterwards")])
+def test_the_summary_keeps_a_limit_that_agrees_with_the_verdict(make_daemon, replicas, verdict, summary):
+    daemon = make_daemon([shapes.cards("a")], documents({"gpuEquivalents": {"ceiling": 3}}))
+    report = plan(daemon, shapes.deployment("d", replicas, {GPU: 1}, "vision-train"))
+    assert (report["verdict"], report["summary"]) == (verdict, summary)
