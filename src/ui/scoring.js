@@ -17,5 +17,6 @@ export function scoring({ decidedBy, nodes: [first, second] = [] } = {}) {
   });
   return h("section", {}, h("h2", {}, "Node scoring"),
     h("p", {}, `${first.name} ranks above ${second.name}: ${decidedBy.text}.`),
-    table("Score terms", ["Term (lower wins)", `#${first.name}`, `#${second.name}`], rows));
+    rows.length > 0 &&
+      table("Score terms", ["Term (lower wins)", `#${first.name}`, `#${second.name}`], rows));
 }

@@ -12,6 +12,7 @@ from test_dry_run import plan
 from test_explain_guarantees import explain
 from test_node_pools import pool
 from test_reference_site import start
+from test_scoring import PREFERS_H100, SPREAD
 from town import documents, labelled, tainted
 
 GPU = N + "gpu"
@@ -118,3 +119,19 @@ def test_the_summary_keeps_a_limit_that_agrees_with_the_verdict(make_daemon, rep
     daemon = make_daemon([shapes.cards("a")], documents({"gpuEquivalents": {"ceiling": 3}}))
     report = plan(daemon, shapes.deployment("d", replicas, {GPU: 1}, "vision-train"))
     assert (report["verdict"], report["summary"]) == (verdict, summary)
+
+
+# --- a pod with preferences ------------------------------------------------------------------------
+
+
+@pytest.mark.parametrize("cluster, spec, terms", [
+    ([shapes.cards("n-1"), shapes.cards("n-2")], {}, []),
+    ([shapes.cards("h100"), shapes.cards("used"), shapes.pod("old", {GPU: 1}, nodeName="used")], PREFERS_H100, ["nodeAffinity", "emptyNode"])],
+    ids=["equal nodes", "the first node packs worse"])
+def test_no_better_packing_is_claimed_and_no_empty_table_is_printed(make_daemon, cluster, spec, terms):
+    daemon = make_daemon(cluster)
+    pod = shapes.pod("p", {GPU: 1}, **SPREAD, **spec)
+    decided = plan(daemon, pod)["pods"][0]["decidedBy"]
+    assert decided["term"] == "kubeScheduler" and "packs" not in decided["text"] and "preferences" in decided["text"]
+    text = printed(daemon, pod)
+    assert text.count("TERM (LOWER WINS)") == bool(terms) and all(term in text for term in terms)

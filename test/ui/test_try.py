@@ -12,6 +12,7 @@ import sight
 from shapes import N
 from test_cli import ctl
 from test_node_pools import pool
+from test_scoring import SPREAD
 from town import labelled, listed
 
 WORKLOADS = clusters.EXAMPLE / "workloads"
@@ -73,6 +74,19 @@ def test_the_deciding_term_is_shown(window, example):
     decided = dry_run(example, ONE)["pods"][0]["decidedBy"]
     expect(page.get_by_text(decided["text"])).to_be_visible()
     assert sight.table(page, "Score terms")[0][0] == f"{decided['term']} (decides)"
+
+
+@pytest.fixture
+def twins(tmp_path):
+    with harness.Daemon(tmp_path, [shapes.cards("n-1"), shapes.cards("n-2")], shapes.DOCUMENTS) as daemon:
+        yield daemon
+
+
+def test_equal_nodes_get_no_table_of_terms(twins, window):
+    page = window(twins, "try")
+    give(page, json.dumps(shapes.pod("p", {N + "gpu": 1}, **SPREAD)))
+    expect(page.get_by_text("n-1 ranks above n-2")).to_be_visible()
+    expect(page.get_by_role("region", name="Score terms")).to_have_count(0)
 
 
 @pytest.fixture
