@@ -72,6 +72,11 @@ def test_time_slicing_on_a_cloud_node_without_gpu_labels():
     assert [(row["advertised"], row["actual"]) for row in assess(node)["disguised"]] == [(10, 1)]
 
 
+def test_gpu_feature_discovery_is_advised_only_for_missing_labels():
+    node = shapes.node("n", {}, shapes.gpu_labels(shapes.A100 + "-MIG-INVALID", 0, 0, "single"))
+    assert "where labels are missing, run GPU Feature Discovery" in str(assess(node)["warnings"])
+
+
 def test_dra_sharing_is_reported_by_device():
     items = [shapes.node("n", {}, {}), shapes.device_class(),
              shapes.resource_slice("n", [shapes.device(i, allowMultipleAllocations=True) for i in range(2)])]

@@ -142,6 +142,13 @@ def test_a_restart_while_nobody_waits_is_no_fault(stub, facts):
     assert examine(stub)["findings"] == []
 
 
+def test_a_past_postgresql_outage_needs_no_repair(stub, facts):
+    facts.metrics["shikiri_ledger_transactions_total"]['result="failed"'] = 1
+    finding, = examine(stub)["findings"]
+    assert "For a ledger file, check the --ledger volume" in finding["fix"]
+    assert "A PostgreSQL outage that has ended needs no repair" in finding["fix"]
+
+
 def test_what_all_requests_meet_is_said_once(stub, facts):
     for path in ("/nodes", "/quotas", "/allocations?state=foreign"):
         facts.status[API + path] = 503

@@ -108,6 +108,21 @@ def test_a_leftover_label_of_a_driver_upgrade_is_named(make_daemon, state):
 def test_compute_instances_are_not_blamed_on_the_device_plugin(make_daemon):
     daemon = make_daemon([shapes.mixed("n-split", {"1c.3g.40gb": 6})], DOCUMENTS)
     assert mentions(daemon) == [("n-split", "ProfileUnknown", "warning")]
+    assert "drain the node, then choose a MIG layout without them" in str(findings(daemon))
+
+
+MIG_INVALID = shapes.gpu_labels(shapes.A100 + "-MIG-INVALID", 0, 0, "single", "", 0)
+
+
+@pytest.mark.parametrize("cluster, step", [
+    ([node("a", MIG_INVALID | {PLUGIN: "true"}, {})], "one profile on all GPUs; drain the node, then choose such a layout or turn MIG off"),
+    ([node("a", MIG_INVALID, allocatable={GPU: 0})], "one profile on all GPUs; drain the node, then choose such a layout or turn MIG off"),
+    ([node("a", shapes.gpu_labels(shapes.A100, 8, 0))], "under none, drain the node, then turn MIG off"),
+    ([node("a", LABELS), shapes.device_class(), shapes.resource_slice("n-a", [shapes.device(0)])], "stop the one that no pod there uses"),
+], ids=["an invalid layout from the start", "an invalid layout later", "MIG left on", "the device plugin beside DRA"])
+def test_an_inconsistent_node_gets_the_step_that_cures_its_cause(make_daemon, cluster, step):
+    finding, = (one for one in findings(make_daemon(cluster, DOCUMENTS)) if one["id"] == "NodeInconsistent")
+    assert step in finding["what"] and finding["fix"].startswith("do what the message asks for")
 
 
 def test_intended_closures_are_notes_without_a_series(make_daemon):
