@@ -6,15 +6,17 @@ from live import GPU
 from reference_site import read
 from test_decisions import ask
 from test_dra_claims import want
-from test_dra_devices import BROKEN, claim_of, cluster, user
+from test_dra_devices import BROKEN, claim_of, cluster, mig, profile, user
 from test_dry_run import plan
 from test_explain_guarantees import explain
+from test_node_pools import pool
 from test_reference_site import start
 from town import cordoned, labelled, listed, member, tainted
 
 WARNING = "warning: quota is not the only obstacle: "
 CLAUSE = f"no eligible node has 8 of {GPU}"
-CEILING = listed(shapes.tenant("red", ["red"], {"gpuEquivalents": {"ceiling": 1}}))
+CEILING = listed(shapes.tenant("red", ["red"], {"gpuEquivalents": {"ceiling": "0.25"}}), shapes.tenant("blue", ["blue"]),
+                 pool(tenants=["blue"]))
 
 
 def size_warnings(report):
@@ -48,6 +50,7 @@ CASES = {
     "cordoned and not selected": (cordoned(shapes.cards("b")), {"nodeSelector": {"rack": "a"}}, True),
     "cordoned and small": (cordoned(shapes.cards("b", 4)), {}, True),
     "tainted": (tainted(shapes.cards("b"), "dedicated"), {}, True),
+    "another tenant's": (labelled(shapes.cards("b"), owner="lab"), {}, True),
     "a GPU is unhealthy": (with_gpus_left(7), {}, True),
     "replicas": (shapes.disguised("b"), {}, True),
     "cordoned replicas": (cordoned(shapes.disguised("b")), {}, True),
@@ -68,6 +71,14 @@ def test_a_dry_run_and_explain_agree(make_daemon, node, spec, is_too_large):
     assert report["pods"][0]["code"] == answer.json()["code"] == "QuotaCeiling"
     assert size_warnings(report) == [CLAUSE] * is_too_large
     assert (f"Also, {CLAUSE}" in answer.text) == is_too_large
+
+
+def test_the_tenants_own_node_pool_counts(make_daemon):
+    documents = listed(shapes.tenant("red", ["red"], {"gpuEquivalents": {"ceiling": 1}}), pool(tenants=["red"]))
+    daemon = make_daemon([labelled(shapes.cards("b"), owner="lab"), large("p")], documents)
+    report = plan(daemon, large())
+    assert (report["verdict"], size_warnings(report)) == ("QuotaExceeded", [])
+    assert CLAUSE not in explain(daemon, ns="red").text
 
 
 def test_a_pod_whose_tolerations_are_unread_is_not_called_too_large(make_daemon):
@@ -95,3 +106,24 @@ def test_a_resource_claim(make_daemon, request_, n_devices, warnings):
     devices = [shapes.device(0, taints=BROKEN), *(shapes.device(i) for i in range(1, n_devices))]
     report = plan(make_daemon(cluster(a=devices), CEILING), listed(claim_of(request_), user("p", "c")))
     assert (report["verdict"], size_warnings(report)) == ("QuotaExceeded", warnings)
+
+
+def test_a_pod_without_a_claim_cannot_tolerate_a_tainted_device(make_daemon):
+    devices = [shapes.device(0, taints=BROKEN), *(shapes.device(i) for i in range(1, 8))]
+    assert size_warnings(plan(make_daemon(cluster(a=devices), CEILING), large())) == [CLAUSE]
+
+
+def on_demand(size, start, n):
+    counters = {f"memory-slice-{i}": {"value": "1"} for i in range(start, start + n)}
+    return mig(f"{size.replace('.', '')}-{start}", size) | {"consumesCounters": [{"counterSet": "gpu-0", "counters": counters}]}
+
+
+@pytest.mark.parametrize("devices, request_", [
+    ([on_demand("7g.80gb", 0, 8), *(on_demand("1g.10gb", i, 1) for i in range(7))], [profile("1g.10gb") | {"count": 5}]),
+    ([shapes.device(0, allowMultipleAllocations=True)], [want(capacity={"requests": {"memory": "20Gi"}})] * 2)],
+    ids=["on-demand slices", "shares of one device"])
+def test_a_claim_that_fits_without_the_ceiling_is_not_too_large(make_daemon, devices, request_):
+    manifest = listed(claim_of(*request_), user("p", "c", annotations={"shikiri.dev/accept-shared": "true"}))
+    report = plan(make_daemon(cluster(a=devices), CEILING), manifest)
+    assert (report["verdict"], size_warnings(report)) == ("QuotaExceeded", [])
+    assert plan(make_daemon(cluster(a=devices), listed(shapes.tenant("red", ["red"]))), manifest)["verdict"].startswith("Fits")
