@@ -102,6 +102,21 @@ def test_the_detail_is_about_a_gpu_node_that_the_pod_may_use(make_daemon, first)
     assert (pod["code"], pod["detail"]) == ("ResourceNotOffered", "node offers mig-3g.40gb only")
 
 
+def test_a_gpu_node_that_lacks_memory_still_says_what_it_offers(make_daemon):
+    daemon = make_daemon([shapes.node("a", {}, {}), with_memory(shapes.mixed("b", {"3g.40gb": 8}), "1Gi")])
+    wrong, right = (shapes.pod("p", {f"{N}mig-{profile}": 1, "memory": "2Gi"}) for profile in ("3g.20gb", "3g.40gb"))
+    assert plan(daemon, wrong)["pods"][0]["detail"] == "node offers mig-3g.40gb only"
+    assert plan(daemon, right)["pods"][0]["detail"].endswith("; b: requests 2 GiB of memory, 1 GiB free")
+
+
+@pytest.mark.parametrize("n_cpu_nodes", [1, 50])
+@pytest.mark.parametrize("gpu_node, words", [(shapes.cards("gpu"), "node offers gpu only"),
+                                             (tainted(shapes.mixed("gpu", {"3g.40gb": 8}), "dedicated"), "dedicated:NoSchedule")])
+def test_the_gpu_nodes_detail_is_printed_once_even_if_it_is_not_listed(make_daemon, n_cpu_nodes, gpu_node, words):
+    daemon = make_daemon([*(shapes.node(f"cpu-{i}", {}, {}) for i in range(n_cpu_nodes)), gpu_node])
+    assert printed(daemon, shapes.pod("p", {N + "mig-3g.40gb": 1})).count(words) == 1
+
+
 # --- the summary -----------------------------------------------------------------------------------
 
 
