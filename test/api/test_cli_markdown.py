@@ -1,4 +1,5 @@
 """-o markdown keeps users' text as text. GitHub's own parser renders it."""
+import json
 import random
 import string
 import subprocess
@@ -49,6 +50,12 @@ def test_random_punctuation_stays_text(make_daemon):
 @pytest.mark.parametrize("reason, text", [("a\nb\r\n| c", "a b  | c"), ("http:\x10//example.com www\x11.example.com", "http://example.com www.example.com")])
 def test_control_characters_make_no_row_and_no_link(make_daemon, reason, text):
     assert rendered(printed(make_daemon, [reason])) == [text]
+
+
+def test_a_line_break_in_a_resource_name_makes_no_row(daemon):
+    pod = shapes.pod("p", {"nvidia.com/mig-a\n# x": 1})
+    markdown = ctl("dry-run", "-f", "-", "-o", "markdown", server=daemon.admin.url, stdin=json.dumps(pod)).out
+    assert rendered(markdown, "REQUEST") == ["1 mig-a # x"]
 
 
 def test_a_change_in_the_audit_log_stays_in_its_cell(make_daemon):
