@@ -113,6 +113,12 @@ def test_a_pod_without_a_claim_cannot_tolerate_a_tainted_device(make_daemon):
     assert size_warnings(plan(make_daemon(cluster(a=devices), CEILING), large())) == [CLAUSE]
 
 
+def test_a_claim_for_an_adapter_does_not_hide_the_device_plugins_gpus(make_daemon):
+    pod = large(resourceClaims=[{"name": "nic", "resourceClaimName": "nic"}])
+    report = plan(make_daemon([shapes.cards("a")], CEILING), listed(shapes.claim("nic", "red", "nic.example.com"), pod))
+    assert (report["verdict"], size_warnings(report)) == ("QuotaExceeded", [])
+
+
 def on_demand(size, start, n):
     counters = {f"memory-slice-{i}": {"value": "1"} for i in range(start, start + n)}
     return mig(f"{size.replace('.', '')}-{start}", size) | {"consumesCounters": [{"counterSet": "gpu-0", "counters": counters}]}
