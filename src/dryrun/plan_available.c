@@ -37,11 +37,6 @@ struct search {
 
 /* --- the nodes that count --------------------------------------------------------------------- */
 
-static bool is_usable(const struct shk_node_base *base, const char *tenant)
-{
-	return shk_node_in_service(base) && shk_node_pool_admits(base->node_pool, tenant);
-}
-
 static bool has_taint(const struct shk_node_facts *node, const char *key)
 {
 	for (size_t i = 0; i < node->n_taints; i++) {
@@ -56,7 +51,7 @@ static bool is_on_all(const struct shk_view *view, const char *tenant, const cha
 	for (size_t i = 0; i < view->n_nodes; i++) {
 		const struct shk_node_base *base = view->nodes[i]->base;
 
-		if (is_usable(base, tenant) && !has_taint(base->facts, key))
+		if (shk_node_is_usable(base, tenant) && !has_taint(base->facts, key))
 			return false;
 	}
 	return true;
@@ -71,7 +66,7 @@ static struct shk_placement usual_placement(const struct shk_view *view, const c
 	size_t n = 0;
 
 	for (size_t i = 0; i < view->n_nodes && !first; i++) {
-		if (is_usable(view->nodes[i]->base, tenant))
+		if (shk_node_is_usable(view->nodes[i]->base, tenant))
 			first = view->nodes[i]->base->facts;
 	}
 	items = SHK_NEW_ARRAY(arena, 1 + (first ? first->n_taints : 0), struct shk_toleration);
@@ -216,7 +211,7 @@ static void find_models(struct search *search)
 	for (size_t i = 0; i < view->n_nodes; i++) {
 		const struct shk_node_base *base = view->nodes[i]->base;
 
-		if (is_usable(base, tenant) && is_tolerated(base, &usual))
+		if (shk_node_is_usable(base, tenant) && is_tolerated(base, &usual))
 			add_node(search, i);
 	}
 	shk_sort(search->models, search->n_models, search->n_models, sizeof *search->models,

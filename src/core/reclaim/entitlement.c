@@ -8,8 +8,7 @@
 static bool could_hold(const struct shk_node *node, const struct shk_claim *claim,
 		       const char *tenant)
 {
-	return shk_node_in_service(node->base) &&
-	       shk_node_pool_admits(node->base->node_pool, tenant) &&
+	return shk_node_is_usable(node->base, tenant) &&
 	       (claim->has_choice || shk_node_is_large_enough(node, &claim->resources)) &&
 	       shk_fit_is_eligible(claim, node);
 }
