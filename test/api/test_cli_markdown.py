@@ -15,7 +15,8 @@ from town import documents
 MARKUP = [
     "<b>x</b>", "<!-- x -->", "<https://example.com>", "![a](b)", "[a](b)", "[^1]", "*a* **b** _c_ __d__ ~~e~~ ~f~", "`a` ``b``",
     "a|b", "a\\|b", "a\\\\|b", "|", "a\\", "\\*a\\*", "&amp; &#35; &copy;", "see https://example.com/a_b?c=d&e",
-    "HTTP://example.com ftp://example.com", "www.example.com (www.example.com)", string.punctuation]
+    "HTTP://example.com ftp://example.com", "www.example.com (www.example.com)", string.punctuation,
+    "ask a@example.com", "mailto:a@example.com xmpp:a@example.com/b", "a@b@example.com", "a_b@c_d.example.com"]
 
 
 def printed(make_daemon, reasons):
@@ -40,9 +41,8 @@ def test_markup_stays_text(make_daemon):
 
 
 def test_random_punctuation_stays_text(make_daemon):
-    """No escape keeps that parser from linking an e-mail address, so there is no @."""
     choose = random.Random(1)
-    parts = [*string.punctuation.replace("@", ""), *"\\|*_`[]()<>", "a", "b c", "www", ".com", "http", "://"]
+    parts = [*string.punctuation, *"\\|*_`[]()<>", "a", "b c", "www", ".com", "http", "://", "a@b", "@b.c"]
     reasons = ["".join(choose.choices(parts, k=choose.randint(1, 12))) for _ in range(300)]
     assert rendered(printed(make_daemon, reasons)) == reasons
 
@@ -67,7 +67,8 @@ def test_a_change_in_the_audit_log_stays_in_its_cell(make_daemon):
     assert "<i>a</i>" in change and "| b" in change
 
 
-@pytest.mark.parametrize("reason, cell", [("team-a: 0.5 nvidia.com/gpu (until 12:30)",) * 2, ("$a$", "\\$a\\$")])
+@pytest.mark.parametrize("reason, cell", [("team-a: 0.5 nvidia.com/gpu (until 12:30)",) * 2, ("$a$", "\\$a\\$"),
+                                          ("gpuEquivalents@lab is 0.5",) * 2, ("a@b@c.d", "a@b<!-- -->@c.d")])
 def test_only_punctuation_that_can_be_markup_is_escaped(make_daemon, reason, cell):
     """On its website, GitHub also renders mathematics between dollar signs."""
     assert f"| {cell} |" in printed(make_daemon, [reason])
