@@ -6,6 +6,7 @@
 #include "shikiri/base/str.h"
 #include "shikiri/core/request.h"
 #include "shikiri/core/gpu_selector.h"
+#include "shikiri/core/whole_gpus.h"
 
 /* A card without MIG, or one that nobody knows, counts like the common MIG card. */
 #define COMMON_COMPUTE 7
@@ -232,19 +233,50 @@ bool shk_pool_is_unnamed_mig(const struct shk_node_base *base, const struct shk_
 	       pool->name.kind == SHK_RESOURCE_IS_GPU;
 }
 
+/* These clouds divide all GPUs of a node pool alike. */
+static const char *const node_keys[] = {"cloud.google.com/gke-nodepool",
+					"kubernetes.azure.com/agentpool", SHK_HOSTNAME_LABEL};
+
+bool shk_label_names_nodes(const char *key)
+{
+	for (size_t i = 0; i < sizeof node_keys / sizeof node_keys[0]; i++) {
+		if (strcmp(key, node_keys[i]) == 0)
+			return true;
+	}
+	return false;
+}
+
+static struct shk_pair find_label(const struct shk_node_base *base, const char *key)
+{
+	const char *value = shk_labels_get(&base->facts->labels, key);
+
+	return (struct shk_pair){value ? key : NULL, value};
+}
+
+/* A product without the suffix is also that of the model's whole GPUs. */
+static struct shk_pair find_replica_label(const struct shk_node_base *base, struct shk_pair product)
+{
+	const struct shk_pair strategy = find_label(base, SHK_RESOURCE_GPU ".sharing-strategy");
+
+	if (product.key && shk_str_ends(product.value, "-SHARED"))
+		return product;
+	if (strategy.key && strcmp(strategy.value, "none") != 0)
+		return strategy;
+	return find_label(base, "cloud.google.com/gke-gpu-sharing-strategy");
+}
+
 struct shk_pair shk_gpu_selector(const struct shk_node_base *base)
 {
-	static const char *const keys[] = {
-	    SHK_RESOURCE_GPU ".product", "cloud.google.com/gke-gpu-partition-size",
-	    "cloud.google.com/gke-nodepool", "kubernetes.io/hostname"};
+	const struct shk_pool *pool = shk_node_pool(base, SHK_RESOURCE_GPU);
+	struct shk_pair label = find_label(base, SHK_RESOURCE_GPU ".product");
 
-	for (size_t i = 0; i < sizeof keys / sizeof keys[0]; i++) {
-		const char *value = shk_labels_get(&base->facts->labels, keys[i]);
-
-		if (value && (i > 0 || strstr(value, base->profile)))
-			return (struct shk_pair){keys[i], value};
-	}
-	return (struct shk_pair){0};
+	if (pool && shk_pool_parts(pool) == SHK_PARTS_REPLICAS)
+		label = find_replica_label(base, label);
+	else if (!label.key || !strstr(label.value, base->profile))
+		label = find_label(base, "cloud.google.com/gke-gpu-partition-size");
+	for (size_t i = 0; !label.key && i < sizeof node_keys / sizeof node_keys[0]; i++)
+		label = find_label(base, node_keys[i]);
+	return label;
 }
 
 bool shk_gpu_labels_share_vgpu(const struct shk_gpu_labels *gpu, const struct shk_policy *policy)

@@ -78,4 +78,9 @@ bool shk_gpu_labels_share_vgpu(const struct shk_gpu_labels *gpu, const struct sh
 /* A node's contradiction begins like this if one document is at fault. */
 #define SHK_FACTS_DISPUTE "NodeFacts %s and the node's labels disagree"
 
+#define SHK_HOSTNAME_LABEL "kubernetes.io/hostname"
+
+/* Returns whether the label names a node, or a cloud's pool of like nodes. */
+bool shk_label_names_nodes(const char *key);
+
 #endif
