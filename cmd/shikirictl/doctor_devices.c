@@ -43,6 +43,7 @@ static bool is_managed(struct doctor *doctor, const char *resource)
 	size_t n = shk_value_size(cards);
 	const char **names = SHK_NEW_ARRAY(&doctor->cli->arena, n, const char *);
 
+	(void)doctor_knows(doctor, doctor->facts.policy, "the policy");
 	for (size_t i = 0; i < n; i++)
 		names[i] = cli_scalar(doctor->cli, shk_value_at(cards, i));
 	return shk_resource_is_managed(resource,
@@ -175,6 +176,8 @@ static void check_labels(struct doctor *doctor)
 	struct shk_map sliced;
 	size_t n = 0;
 
+	if (!doctor_knows(doctor, nodes, "nodes"))
+		return;
 	read_sliced(doctor, &sliced);
 	for (size_t i = 0; i < shk_value_size(nodes); i++) {
 		const struct shk_value *node = shk_value_at(nodes, i);

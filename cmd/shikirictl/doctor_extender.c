@@ -92,6 +92,8 @@ static void check_timeout(struct doctor *doctor)
 	    (shk_duration_ms(shk_sv(budget), &bind_ms) && timeout_ms <= bind_ms))
 		doctor_find(doctor, "httpTimeout is %s: a slow bind would time out",
 			    text[0] != '\0' ? text : "5s, the default");
+	else if (doctor->facts.is_reached && !doctor->facts.policy)
+		doctor_unknown(doctor, "the policy");
 }
 
 static void check_verification(struct doctor *doctor)

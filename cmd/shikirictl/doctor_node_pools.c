@@ -145,6 +145,8 @@ void doctor_check_unpooled(struct doctor *doctor)
 	size_t n = shk_value_size(survey.nodes);
 	struct shk_buf documents = {0};
 
+	if (!doctor_knows(doctor, survey.nodes, "nodes"))
+		return;
 	shk_map_init(&survey.taints, &cli->arena, 0);
 	survey.groups = SHK_NEW_ARRAY(&cli->arena, n, const char *);
 	for (size_t i = 0; i < n; i++) {
