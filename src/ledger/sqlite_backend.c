@@ -1,7 +1,10 @@
 /* sqlite_backend.c - opens, checks and measures a ledger in a SQLite file. */
 #include "ledger_priv.h"
 
+#include <stdlib.h>
 #include <string.h>
+
+#include <curl/curl.h>
 
 #define PAGE_BYTES       INT64_C(4096)
 #define SMALL_FILE_BYTES (INT64_C(16) << 20)
@@ -303,12 +306,14 @@ static enum shk_status activate(struct shk_ledger *ledger, struct shk_error *err
  * creating one; with one, exclusive mode keeps its index in memory. */
 static enum shk_status connect_read_only(const char *path, sqlite3 **db, struct shk_error *err)
 {
+	char *escaped = curl_easy_escape(NULL, path, 0);
 	struct shk_buf uri = {0};
 	int rc;
 
-	shk_buf_puts(&uri, "file:");
-	for (const char *at = path; *at; at++)
-		shk_buf_printf(&uri, "%%%02X", (unsigned char)*at);
+	if (!escaped)
+		abort();
+	shk_buf_printf(&uri, "file:%s", escaped);
+	curl_free(escaped);
 	if (shk_ledger_path_bytes(path, "-wal") == 0)
 		shk_buf_puts(&uri, "?immutable=1");
 	rc = sqlite3_open_v2(uri.data, db, SQLITE_OPEN_READONLY | SQLITE_OPEN_URI, "unix-none");
