@@ -12,7 +12,7 @@ DRA=sigs.k8s.io/dra-driver-nvidia-gpu DRA_VERSION=v0.0.0-20260501153326-b77ab3ca
 # The libraries that the device plugin uses, so that Go reuses most of its build for the DRA driver.
 DRA_KUBERNETES=36.3
 # The release that the upgrade test starts from.
-RELEASED=018357f
+RELEASED=82a12c87
 
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd -P)
 top=${here%/test/nodes/lab}
