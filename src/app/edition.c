@@ -63,5 +63,6 @@ bool shk_service_has_same_nodes(const struct shk_edition *edition, uint64_t even
 
 	for (size_t i = 0; i < edition->directory->n; i++)
 		n += shk_edition_node(edition, i)->n_allocs;
-	return edition->directory->changed <= event && n == edition->allocs.n;
+	return edition->directory->changed <= event && edition->orphan_ended <= event &&
+	       n == edition->allocs.n;
 }

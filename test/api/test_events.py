@@ -177,6 +177,29 @@ def test_a_new_node_means_the_whole_list(make_daemon):
         assert "nodes" not in daemon.admin.get(f"{API}/{path}?after={known}").json()["metadata"]
 
 
+def test_the_end_of_a_pod_whose_node_was_deleted(world):
+    def latest():
+        with Stream(daemon.admin) as stream:
+            return stream.next()[0]
+
+    def changes(after):
+        return daemon.admin.get(f"{API}/allocations?after={after}").json()
+
+    daemon = world.start()
+    orphan = world.running("orphan", "cards-a")
+    daemon.wait_state(orphan, "foreign")
+    world.api.remove("nodes", "cards-a")
+    eventually(lambda: daemon.admin.get(API + "/nodes/cards-a").status == 404, "the node is gone")
+    daemon.wait_state(world.running("other", "cards-b"), "foreign")
+    known = latest()
+    assert names(changes(known)) == {"orphan", "other"}
+    world.api.kubelet.terminate("vision-train", "orphan")
+    daemon.wait_state(orphan, "")
+    world.seen(daemon)
+    assert "nodes" not in changes(known)["metadata"] and names(changes(known)) == {"other"}
+    eventually(lambda: "nodes" in changes(latest())["metadata"], "a client that knows of the end gets only changes")
+
+
 @pytest.mark.parametrize("after", [0, 1, 2**53 - 1, 2**63 - 1])
 def test_a_number_of_another_process_means_all(daemon, after):
     with Stream(daemon.admin, f"?after={after}") as stream:

@@ -33,9 +33,15 @@ const struct shk_alloc *const *shk_service_holdings(const struct shk_edition *ed
 						    struct shk_arena *arena, size_t *ret_n);
 /* When a force-deleted pod's allocation expires, or SHK_UNTIL_READY; 0 for other pods. */
 int64_t shk_service_until(const struct shk_edition *edition, const char *uid);
+/* Why the allocation's pod is terminating, or NONE if it is not. */
+enum shk_end_reason shk_service_terminating(const struct shk_edition *edition,
+					    const struct shk_alloc *alloc);
+/* Whether a custom resource owns the tenant, so that the API cannot change it. */
+bool shk_service_is_tenant_owned(const struct shk_edition *edition, const char *tenant);
 /* The event that last changed a node, by the node's index in the view. */
 uint64_t shk_service_node_event(const struct shk_edition *edition, size_t index);
-/* Whether no node was added or deleted after the event, and every allocation has its node. */
+/* Whether no node was added or deleted after the event, and every allocation since has had its
+ * node. */
 bool shk_service_has_same_nodes(const struct shk_edition *edition, uint64_t event);
 
 #endif
