@@ -224,41 +224,24 @@ static enum cli_exit print_quota(struct cli *cli, const char *name)
 }
 
 static const struct cli_column grant_columns[] = {
-    {.title = "NAME", .path = "metadata.name"},
-    {.title = "UNIT", .path = "spec.unit"},
-    {.title = "GUARANTEED", .path = "spec.guaranteed", .right = true},
-    {.title = "CEILING", .path = "spec.ceiling", .right = true},
-    {.title = "UNTIL", .path = "spec.until"},
-    {.title = "REASON", .path = "spec.reason"},
+    {.title = "NAME", .path = "name"},
+    {.title = "UNIT", .path = "unit"},
+    {.title = "GUARANTEED", .path = "guaranteed", .right = true},
+    {.title = "CEILING", .path = "ceiling", .right = true},
+    {.title = "UNTIL", .path = "until"},
+    {.title = "REASON", .path = "reason"},
 };
 
-static bool is_active_grant(const struct shk_value *grant, const char *tenant)
+static void print_grants(struct cli *cli, const struct shk_value *grants)
 {
-	int64_t until_s = 0;
-
-	return shk_str_equals(shk_value_string_at(grant, "spec.tenant"), tenant) &&
-	       shk_time_parse(shk_sv(shk_value_string_at(grant, "spec.until")), &until_s) &&
-	       until_s > shk_clock_wall_s();
-}
-
-static enum cli_exit print_grants(struct cli *cli, const char *tenant)
-{
-	const struct shk_value *list = NULL;
 	struct cli_table table = {.kind = "grant", .columns = grant_columns, .n_columns = 6};
-	enum cli_exit exit = cli_get_list(cli, CLI_API "/grants", &list);
-	const struct shk_value *items = shk_value_get(list, "items");
 
-	for (size_t i = 0; i < shk_value_size(items); i++) {
-		const struct shk_value *grant = shk_value_at(items, i);
-
-		if (is_active_grant(grant, tenant))
-			cli_table_add(cli, &table, grant);
-	}
+	for (size_t i = 0; i < shk_value_size(grants); i++)
+		cli_table_add(cli, &table, shk_value_at(grants, i));
 	if (table.n_rows > 0) {
 		heading(cli, "Active grants (included in the quota)");
 		cli_table_print(cli, &table);
 	}
-	return exit;
 }
 
 /* "8 of 10 gpuHours (80 %, 160 % by 2027-02-01T00:00:00Z)" */
@@ -275,12 +258,15 @@ static void print_budget(struct cli *cli, const struct shk_value *tenant)
 		if (!spent)
 			continue; /* the period */
 		line(cli, "Budget",
-		     shk_arena_printf(&cli->arena, "%s of %s %s (%s %%, %s %% by %s)",
+		     shk_arena_printf(&cli->arena, "%s of %s %s (%s %%, %s %% by %s)%s",
 				      cli_scalar_at(cli, spent, "used"),
 				      cli_scalar_at(cli, spec, units[i]), units[i],
 				      cli_scalar_at(cli, spent, "percent"),
 				      cli_scalar_at(cli, spent, "forecastPercent"),
-				      cli_scalar_at(cli, status, "to")));
+				      cli_scalar_at(cli, status, "to"),
+				      shk_value_bool(shk_value_get(spent, "spent"), false)
+					  ? ", spent: no new GPU pods"
+					  : ""));
 	}
 }
 
@@ -327,12 +313,15 @@ static enum cli_exit describe_tenant(struct cli *cli, const char *name)
 	line(cli, "Weight", cli_scalar_at(cli, tenant, "spec.weight"));
 	if (shk_value_bool(shk_value_path(tenant, "spec.suspended"), false))
 		line(cli, "Suspended", CLI_BAD "yes: no new GPU pods" CLI_PLAIN);
+	if (shk_value_bool(shk_value_path(tenant, "status.ownedByResource"), false))
+		line(cli, "Owned by",
+		     shk_arena_printf(&cli->arena, "tenants.shikiri.dev/%s", name));
 	print_budget(cli, tenant);
 	exit = print_quota(cli, name);
-	if (exit == CLI_OK)
-		exit = print_grants(cli, name);
-	if (exit == CLI_OK)
-		exit = print_subtenants(cli, name, shk_value_path(tenant, "spec.subtenants"));
+	if (exit != CLI_OK)
+		return exit;
+	print_grants(cli, shk_value_path(tenant, "status.grants"));
+	exit = print_subtenants(cli, name, shk_value_path(tenant, "spec.subtenants"));
 	if (exit != CLI_OK)
 		return exit;
 	return print_pods(cli, "tenant", name);

@@ -50,28 +50,26 @@ bool cli_show_has_pool(const struct shk_value *pool)
 	       shk_value_int(shk_value_get(pool, "used"), 0) > 0;
 }
 
+/* Returns NULL unless the node has that problem. */
+static const struct shk_value *find_problem(const struct shk_value *node, const char *code)
+{
+	const struct shk_value *problems = shk_value_path(node, "status.problems");
+
+	for (size_t i = 0; i < shk_value_size(problems); i++) {
+		if (shk_str_equals(shk_value_string_at(shk_value_at(problems, i), "code"), code))
+			return shk_value_at(problems, i);
+	}
+	return NULL;
+}
+
 struct cli_unusable cli_show_unusable(const struct shk_value *node)
 {
-	const struct shk_value *pools = shk_value_path(node, "status.pools");
-	const char *state = shk_value_string_at(node, "status.state");
-	struct cli_unusable unusable = {0};
-
-	if (!shk_str_equals(state, "Ready") && !shk_str_equals(state, "DevicesGone"))
-		return unusable;
-	for (size_t i = 0; i < shk_value_size(pools); i++) {
-		const struct shk_value *pool = shk_value_at(pools, i);
-		const struct shk_value *each = shk_value_get(pool, "each");
-		int64_t capacity = shk_value_int(shk_value_get(pool, "capacity"), 0);
-		int64_t allocatable = shk_value_int(shk_value_get(pool, "allocatable"), capacity);
-
-		if (shk_value_get(pool, "devices"))
-			continue;
-		if (capacity > allocatable)
-			unusable.unhealthy += capacity - allocatable;
-		if (each && shk_value_size(each) == 0)
-			unusable.unknown += allocatable;
-	}
-	return unusable;
+	return (struct cli_unusable){
+	    .unhealthy =
+		shk_value_int(shk_value_get(find_problem(node, "DevicesUnhealthy"), "count"), 0),
+	    .unknown =
+		shk_value_int(shk_value_get(find_problem(node, "ProfileUnknown"), "count"), 0),
+	};
 }
 
 bool cli_show_is_mixed(const struct shk_value *pool)
@@ -79,22 +77,6 @@ bool cli_show_is_mixed(const struct shk_value *pool)
 	return shk_value_bool(shk_value_get(pool, "mixed"), false) &&
 	       (shk_str_starts(shk_value_string_at(pool, "kind"), "shared") ||
 		shk_str_starts(shk_value_string_at(pool, "wall"), "shared"));
-}
-
-/* On a ready node, nothing else makes free devices of a known size unusable. */
-static bool awaits_stop(const struct shk_value *node)
-{
-	const struct shk_value *pools = shk_value_path(node, "status.pools");
-
-	for (size_t i = 0; i < shk_value_size(pools); i++) {
-		const struct shk_value *pool = shk_value_at(pools, i);
-		int64_t n_free = shk_value_int(shk_value_get(pool, "free"), 0);
-
-		if (shk_value_int(shk_value_get(pool, "usable"), n_free) < n_free &&
-		    !cli_show_is_mixed(pool) && shk_value_size(shk_value_get(pool, "each")) > 0)
-			return true;
-	}
-	return false;
 }
 
 static const char *show_ready(struct cli *cli, const struct shk_value *node)
@@ -105,13 +87,15 @@ static const char *show_ready(struct cli *cli, const struct shk_value *node)
 	if (unusable.unhealthy > 0)
 		text = shk_arena_printf(&cli->arena, "ready, %lld unhealthy",
 					(long long)unusable.unhealthy);
-	else if (shk_value_path(node, "status.gpuFaults"))
+	else if (find_problem(node, "GpuFault"))
 		text = "ready, unhealthy";
-	if (awaits_stop(node))
+	if (find_problem(node, "ForceDeletedPod"))
 		text = shk_arena_printf(&cli->arena, "%s, closed by a force deletion", text);
 	if (unusable.unknown > 0)
 		text = shk_arena_printf(&cli->arena, "%s, %lld of unknown size", text,
 					(long long)unusable.unknown);
+	if (find_problem(node, "KubeletRejected"))
+		text = shk_arena_printf(&cli->arena, "%s, kubelet rejected a pod", text);
 	return text;
 }
 

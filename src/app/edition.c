@@ -2,6 +2,8 @@
 
 #include "shikiri/mirror/edition.h"
 #include "shikiri/pending/list.h"
+#include "shikiri/state/owners.h"
+#include "shikiri/state/terminating.h"
 
 const struct shk_view *shk_service_view(const struct shk_edition *edition)
 {
@@ -50,6 +52,17 @@ const struct shk_alloc *const *shk_service_holdings(const struct shk_edition *ed
 int64_t shk_service_until(const struct shk_edition *edition, const char *uid)
 {
 	return shk_edition_until(edition, uid);
+}
+
+enum shk_end_reason shk_service_terminating(const struct shk_edition *edition,
+					    const struct shk_alloc *alloc)
+{
+	return shk_terminating_reason(edition, alloc);
+}
+
+bool shk_service_is_tenant_owned(const struct shk_edition *edition, const char *tenant)
+{
+	return shk_owners_find(&edition->owners, SHK_DOCUMENT_TENANT, tenant) != NULL;
 }
 
 uint64_t shk_service_node_event(const struct shk_edition *edition, size_t index)

@@ -89,6 +89,7 @@ bool shk_service_explain_ended(const struct shk_edition *edition, const struct s
 	    .code = "Ended",
 	    .state = present ? pod_state(&present->pod) : "Deleted",
 	    .since_s = pod->ended_s,
+	    .terminating = pod->ended_s == 0 ? pod->reason : SHK_END_NONE,
 	};
 	list_timeline(pod, arena, ret_explanation);
 	return true;

@@ -47,6 +47,8 @@ struct shk_resources {
 	pthread_mutex_t lock;      /* of what follows */
 	struct shk_buf unreadable; /* JSON lists */
 	struct shk_buf rejected;
+	struct shk_buf details; /* These are the rejected resources with their messages. */
+	size_t n_omitted;       /* So many more are rejected than those two lists hold. */
 	struct shk_buf deleted;
 	char failure[512]; /* why the last plan was refused, or "" */
 };
@@ -258,6 +260,35 @@ static void print_list(const char **texts, size_t n, struct shk_buf *out)
 	shk_json_array_end(&json);
 }
 
+static int compare_entries(const void *a, const void *b)
+{
+	const struct shk_resource_entry *x = a;
+	const struct shk_resource_entry *y = b;
+	int order = strcmp(shk_document_kind_name(x->kind), shk_document_kind_name(y->kind));
+
+	return order ? order : strcmp(x->resource.name, y->resource.name);
+}
+
+static void print_details(struct shk_resource_entry *entries, size_t n, struct shk_buf *out)
+{
+	struct shk_json json;
+
+	shk_buf_clear(out);
+	shk_json_begin(&json, out);
+	shk_json_array(&json, NULL);
+	if (n > 0)
+		qsort(entries, n, sizeof *entries, compare_entries);
+	for (size_t i = 0; i < n && i < MOST_REJECTED; i++) {
+		shk_json_object(&json, NULL);
+		shk_json_string(&json, "kind", shk_document_kind_name(entries[i].kind));
+		shk_json_string(&json, "name", entries[i].resource.name);
+		shk_json_string(&json, "reason", entries[i].reason);
+		shk_json_string(&json, "message", entries[i].message ? entries[i].message : "");
+		shk_json_object_end(&json);
+	}
+	shk_json_array_end(&json);
+}
+
 /* The tenants that are suspended, and not deleted with their resource, because they have pods. */
 static size_t find_deleted(const struct shk_edition *edition, struct round *round,
 			   const char **names)
@@ -291,6 +322,8 @@ static void publish_warnings(struct shk_resources *resources, const struct shk_e
 	    SHK_NEW_ARRAY(&round->arena, edition->view.tenancy->documents->n_tenants, const char *);
 	size_t n_deleted = find_deleted(edition, round, deleted);
 	const char **rejected = SHK_NEW_ARRAY(&round->arena, round->set.n, const char *);
+	struct shk_resource_entry *details =
+	    SHK_NEW_ARRAY(&round->arena, round->set.n, struct shk_resource_entry);
 	const char *unreadable[SHK_DOCUMENT_KIND_COUNT];
 	size_t n_rejected = 0;
 	size_t n_unreadable = 0;
@@ -298,10 +331,12 @@ static void publish_warnings(struct shk_resources *resources, const struct shk_e
 	for (size_t i = 0; i < round->set.n; i++) {
 		const struct shk_resource_entry *entry = round->set.entries[i];
 
-		if (strcmp(entry->reason, SHK_READY_APPLIED) != 0)
-			rejected[n_rejected++] = shk_arena_printf(
-			    &round->arena, "%s/%s (%s)", shk_document_kind_name(entry->kind),
-			    entry->resource.name, entry->reason);
+		if (strcmp(entry->reason, SHK_READY_APPLIED) == 0)
+			continue;
+		details[n_rejected] = *entry;
+		rejected[n_rejected++] = shk_arena_printf(&round->arena, "%s/%s (%s)",
+							  shk_document_kind_name(entry->kind),
+							  entry->resource.name, entry->reason);
 	}
 	for (enum shk_document_kind i = 1; i < SHK_DOCUMENT_KIND_COUNT; i++) {
 		if (why_unreadable(resources, round, i))
@@ -312,6 +347,8 @@ static void publish_warnings(struct shk_resources *resources, const struct shk_e
 	shk_lock(&resources->lock);
 	memcpy(resources->failure, resources->last_failure, sizeof resources->failure);
 	print_list(rejected, n_rejected, &resources->rejected);
+	print_details(details, n_rejected, &resources->details);
+	resources->n_omitted = n_rejected > MOST_REJECTED ? n_rejected - MOST_REJECTED : 0;
 	print_list(deleted, n_deleted, &resources->deleted);
 	print_list(unreadable, n_unreadable, &resources->unreadable);
 	shk_unlock(&resources->lock);
@@ -393,6 +430,7 @@ struct shk_resources *shk_resources_new(const struct shk_resources_options *opti
 	resources->kube = shk_feed_kube(options->feed);
 	print_list(NULL, 0, &resources->unreadable);
 	print_list(NULL, 0, &resources->rejected);
+	print_list(NULL, 0, &resources->details);
 	print_list(NULL, 0, &resources->deleted);
 	resources->patrol = shk_patrol_new("resources", options->news, PAUSE_MS, look, resources);
 	return resources;
@@ -407,6 +445,7 @@ void shk_resources_free(struct shk_resources *resources)
 		shk_index_fini(&resources->kinds[i].cache.resources);
 	shk_buf_fini(&resources->unreadable);
 	shk_buf_fini(&resources->rejected);
+	shk_buf_fini(&resources->details);
 	shk_buf_fini(&resources->deleted);
 	(void)pthread_mutex_destroy(&resources->lock);
 	free(resources);
@@ -420,6 +459,9 @@ void shk_resources_warnings(struct shk_resources *resources, struct shk_json *js
 	shk_json_raw(json, "unreadableResources", resources->unreadable.data,
 		     resources->unreadable.len);
 	shk_json_raw(json, "rejectedResources", resources->rejected.data, resources->rejected.len);
+	shk_json_raw(json, "rejectedResourceDetails", resources->details.data,
+		     resources->details.len);
+	shk_json_int(json, "rejectedResourcesOmitted", (int64_t)resources->n_omitted);
 	shk_json_raw(json, "deletedTenants", resources->deleted.data, resources->deleted.len);
 	shk_json_string(json, "resourcesError", resources->failure);
 	shk_unlock(&resources->lock);

@@ -19,7 +19,7 @@ struct shk_resources_options {
 struct shk_resources *shk_resources_new(const struct shk_resources_options *options);
 void shk_resources_free(struct shk_resources *resources); /* accepts NULL */
 
-/* Adds unreadableResources, rejectedResources and resourcesError to an open object, unless
+/* Adds the warnings about custom resources to an open object, unless
  * resources is NULL. Any thread. */
 void shk_resources_warnings(struct shk_resources *resources, struct shk_json *json);
 

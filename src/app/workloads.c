@@ -36,6 +36,20 @@ static struct shk_workload_status *open_row(struct table *table, struct shk_work
 	return &table->items[at];
 }
 
+/* A force-deleted pod may have no deadline, and then comes last. */
+static void add_terminating(struct shk_workload_status *row, const struct shk_alloc *alloc,
+			    enum shk_end_reason reason)
+{
+	int64_t deadline_s = alloc->deletion_due_s;
+
+	if (row->n_terminating++ > 0 &&
+	    (deadline_s == 0 || (row->deadline_s > 0 && row->deadline_s <= deadline_s)))
+		return;
+	row->pod = alloc->name;
+	row->terminating = reason;
+	row->deadline_s = deadline_s;
+}
+
 static void add_running(struct table *table, const struct shk_alloc *alloc)
 {
 	struct shk_workload_status *row =
@@ -48,14 +62,19 @@ static void add_running(struct table *table, const struct shk_alloc *alloc)
 	/* Only kubelet's start time tells when an adopted pod was bound. */
 	int64_t started_s =
 	    alloc->created_s > 0 || alloc->started_s == 0 ? alloc->since_s : alloc->started_s;
+	enum shk_end_reason reason = shk_service_terminating(table->edition, alloc);
 
 	if (row->n_running++ == 0 || started_s < row->started_s ||
-	    (started_s == row->started_s && strcmp(alloc->name, row->pod) < 0)) {
-		row->pod = alloc->name;
+	    (started_s == row->started_s && strcmp(alloc->name, row->oldest) < 0)) {
+		row->oldest = alloc->name;
 		row->created_s = alloc->created_s > 0 ? alloc->created_s : alloc->since_s;
 		row->started_s = started_s;
 		row->pending_s = shk_pending_seconds(alloc->created_s, alloc->since_s);
 	}
+	if (reason)
+		add_terminating(row, alloc, reason);
+	if (row->n_terminating == 0)
+		row->pod = row->oldest;
 	row->parts = shk_add_saturated(row->parts, alloc->charge.parts[SHK_UNIT_GPU_EQUIVALENTS]);
 	row->is_borrowed |= alloc->quota_class == SHK_CLASS_BORROWED;
 }

@@ -76,6 +76,15 @@ static int64_t count_pending(const struct scene *scene, const char *tenant)
 	return scene->pending.pods[at];
 }
 
+static struct shk_tenant_facts facts_of(const struct scene *scene, const char *tenant)
+{
+	return (struct shk_tenant_facts){
+	    .pending_pods = count_pending(scene, tenant),
+	    .is_blocked = shk_map_find(&scene->blocked, tenant, NULL),
+	    .is_owned = shk_service_is_tenant_owned(scene->edition, tenant),
+	};
+}
+
 static void scene_close(const struct scene *scene)
 {
 	shk_service_edition_done(scene->x->service, scene->edition);
@@ -87,9 +96,8 @@ static void show(const struct scene *scene, const struct subject *subject,
 	if (subject->only_quota)
 		shk_report_quota(scene->totals, &document->tenant, json, NULL);
 	else if (subject->kind == SHK_DOCUMENT_TENANT)
-		shk_report_tenant(scene->totals, &document->tenant,
-				  count_pending(scene, document->name),
-				  shk_map_find(&scene->blocked, document->name, NULL), json, NULL);
+		shk_report_tenant(scene->totals, &document->tenant, facts_of(scene, document->name),
+				  json, NULL);
 	else
 		shk_report_document(document, json, NULL);
 }

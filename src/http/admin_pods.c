@@ -114,6 +114,7 @@ static void write_explanation(const struct shk_exchange *x,
 		shk_json_bool(json, "simulated", true);
 	shk_json_string(json, "code", explanation->code);
 	shk_json_string(json, "state", explanation->state);
+	shk_report_terminating(explanation->terminating, explanation->deadline_s, json);
 	write_since(explanation, json);
 	write_queue(&explanation->queue, json);
 	write_nodes(explanation, json);

@@ -39,6 +39,14 @@ static const char *state_of(const struct shk_workload_status *workload)
 	return workload->n_pending > 0 ? "Pending" : "Ended";
 }
 
+/* Like kubectl's column STATUS, this tells more than the state that clients filter by. */
+static const char *status_of(const struct shk_workload_status *workload)
+{
+	return workload->n_terminating > 0 && workload->n_terminating == workload->n_running
+		   ? "Terminating"
+		   : state_of(workload);
+}
+
 static void write_wait(const struct shk_explanation *pod, struct shk_arena *arena,
 		       struct shk_json *json)
 {
@@ -72,11 +80,14 @@ static void write_workload(const struct shk_workload_status *workload, struct sh
 	shk_json_string(json, "tenant", workload->tenant);
 	shk_report_subtenant_name(workload->subtenant, json);
 	shk_json_string(json, "state", state_of(workload));
+	shk_json_string(json, "status", status_of(workload));
 	shk_json_object(json, "pods");
 	shk_json_int(json, "pending", workload->n_pending);
 	shk_json_int(json, "running", workload->n_running);
+	shk_json_int(json, "terminating", workload->n_terminating);
 	shk_json_int(json, "ended", workload->n_ended);
 	shk_json_object_end(json);
+	shk_report_terminating(workload->terminating, workload->deadline_s, json);
 	shk_json_parts(json, "gpuEquivalents", workload->parts);
 	shk_json_parts(json, "pendingGpuEquivalents", workload->pending_parts);
 	shk_json_bool(json, "borrowed", workload->is_borrowed);

@@ -3,8 +3,10 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "shikiri/core/leaving.h"
 #include "shikiri/ledger/ended_pods.h"
 #include "shikiri/mirror/history.h"
+#include "shikiri/state/terminating.h"
 
 /* The API server may refuse an eviction. A deletion after this long has another cause. */
 #define EXPECTED_MS INT64_C(60000)
@@ -77,6 +79,17 @@ enum shk_end_reason shk_step_ending_reason(const struct shk_step *step,
 					   const struct shk_alloc *alloc, const struct shk_pod *pod)
 {
 	return shk_ending_reason(step->world.next, step->live, step->env->now_ms, alloc, pod);
+}
+
+enum shk_end_reason shk_terminating_reason(const struct shk_edition *edition,
+					   const struct shk_alloc *alloc)
+{
+	if (!shk_alloc_is_deleted(alloc))
+		return SHK_END_NONE;
+
+	const struct shk_pod_object *pod = shk_edition_pod(edition, alloc->uid);
+
+	return shk_ending_reason(edition, NULL, 0, alloc, pod ? &pod->pod : NULL);
 }
 
 enum shk_status shk_ending_keep(struct shk_step *step, const char *uid, enum shk_end_reason reason,

@@ -4,6 +4,7 @@
 
 #include "endings.h"
 #include "port.h"
+#include "shikiri/state/terminating.h"
 #include "shikiri/wire/report.h"
 
 /* NULL when nobody asks the API server about the pod. */
@@ -90,7 +91,8 @@ static void write_record(const struct shk_step *step, const struct shk_alloc *ro
 	struct shk_json json;
 
 	shk_json_begin(&json, out);
-	shk_report_allocation(row, linger ? linger->until_s : 0, &json, NULL);
+	shk_report_allocation(row, linger ? linger->until_s : 0,
+			      shk_terminating_reason(step->world.next, row), &json, NULL);
 }
 
 static enum shk_status carry_out(struct shk_step *step, struct shk_command *command,

@@ -245,6 +245,7 @@ static void put_node_status(const struct shk_node *node, struct shk_json *json)
 	shk_json_string(json, "contradiction", or_empty(base->contradiction));
 	if (fault)
 		shk_json_string(json, "fault", fault);
+	put_node_problems(node, json);
 	put_taints(base->facts, json);
 	if (base->rejecting)
 		shk_json_bool(json, "kubeletRejected", true);
@@ -442,6 +443,28 @@ static void put_limits(const struct standing *standings, size_t n, struct shk_js
 	shk_json_object_end(json);
 }
 
+static void put_grants(const struct shk_view *view, const struct shk_tenant *tenant, int64_t now_s,
+		       struct shk_json *json)
+{
+	const struct shk_grant *grant = shk_tenancy_grant(view->tenancy, tenant->name, NULL);
+
+	shk_json_array(json, "grants");
+	for (; grant; grant = shk_tenancy_grant(view->tenancy, tenant->name, grant)) {
+		if (grant->until_s <= now_s)
+			continue;
+		shk_json_object(json, NULL);
+		shk_json_string(json, "name", grant->name);
+		shk_json_string(json, "unit", grant->unit);
+		if (grant->has_guaranteed)
+			shk_json_parts_exact(json, "guaranteed", grant->guaranteed);
+		shk_json_parts_exact(json, "ceiling", grant->ceiling);
+		shk_json_time(json, "until", grant->until_s);
+		shk_json_string(json, "reason", grant->reason);
+		shk_json_object_end(json);
+	}
+	shk_json_array_end(json);
+}
+
 static int64_t count_allocations(const struct shk_books *books, const char *tenant)
 {
 	const struct shk_books_tenant *found =
@@ -466,13 +489,15 @@ static void put_budget(const struct shk_view *view, const struct shk_moment *mom
 	for (int i = 0; i < SHK_SPENDING_COUNT; i++) {
 		enum shk_spending what = (enum shk_spending)i;
 		struct shk_hours used = shk_books_used_up(view->books, tenant, what, moment->now_s);
+		int64_t percent = shk_books_spent(view->books, tenant, what, moment->now_s);
 
 		if (!tenant->budget.has_limit[i])
 			continue;
 		shk_json_object(json, shk_spending_names[i]);
 		shk_json_string(json, "used", shk_hours_print(&used, text, sizeof text));
-		shk_json_int(json, "percent",
-			     shk_books_spent(view->books, tenant, what, moment->now_s));
+		shk_json_parts_exact(json, "limit", tenant->budget.limit[i]);
+		shk_json_bool(json, "spent", percent >= 100);
+		shk_json_int(json, "percent", percent);
 		shk_json_int(json, "forecastPercent",
 			     shk_books_spent(view->books, tenant, what, period.to_s - 1));
 		shk_json_object_end(json);
@@ -522,7 +547,7 @@ static void put_total(const struct shk_guarantee_total total, struct shk_json *j
 }
 
 static void put_tenant_status(struct shk_quota_totals *totals, const struct shk_tenant *tenant,
-			      int64_t pending_pods, bool is_blocked, struct shk_json *json)
+			      struct shk_tenant_facts facts, struct shk_json *json)
 {
 	const struct shk_view *view = totals->common.view;
 	size_t n;
@@ -533,16 +558,17 @@ static void put_tenant_status(struct shk_quota_totals *totals, const struct shk_
 
 	for (size_t i = 0; i < n; i++)
 		over_ceiling = over_ceiling || standings[i].over_ceiling;
-	if (pending_pods > 0 && is_blocked)
+	if (facts.pending_pods > 0 && facts.is_blocked)
 		state = "starved";
 	else if (over_ceiling)
 		state = "over ceiling";
-	else if (pending_pods > 0)
+	else if (facts.pending_pods > 0)
 		state = "waits";
 	else if (is_borrowing(books, tenant->name))
 		state = "borrows";
 	put_namespaces(view, tenant, totals->arena, json);
 	put_limits(standings, n, json);
+	put_grants(view, tenant, totals->moment->now_s, json);
 	if (n > 1)
 		put_total(shk_guarantee_total(view->books, standings[0].limit, n, totals->arena),
 			  json);
@@ -552,15 +578,16 @@ static void put_tenant_status(struct shk_quota_totals *totals, const struct shk_
 	put_standings(standings, n, offsetof(struct standing, deliverable), json, "deliverable");
 	shk_json_bool(json, "overCeiling", over_ceiling);
 	shk_json_int(json, "allocations", count_allocations(view->books, tenant->name));
-	shk_json_int(json, "pendingPods", pending_pods);
+	shk_json_int(json, "pendingPods", facts.pending_pods);
 	shk_json_string(json, "state", state);
 	put_fair_share(shk_fair_share_of(view, tenant->name, totals->moment->now_s), json);
 	put_budget(view, totals->moment, tenant, json);
+	if (facts.is_owned)
+		shk_json_bool(json, "ownedByResource", true);
 }
 
 void shk_report_tenant(struct shk_quota_totals *totals, const struct shk_tenant *tenant,
-		       int64_t pending_pods, bool is_blocked, struct shk_json *json,
-		       const char *key)
+		       struct shk_tenant_facts facts, struct shk_json *json, const char *key)
 {
 	shk_json_object(json, key);
 	put_document_metadata(tenant->name, &tenant->meta, &tenant->labels, json);
@@ -569,7 +596,7 @@ void shk_report_tenant(struct shk_quota_totals *totals, const struct shk_tenant 
 	shk_json_object_end(json);
 	shk_json_object(json, "status");
 	if (totals)
-		put_tenant_status(totals, tenant, pending_pods, is_blocked, json);
+		put_tenant_status(totals, tenant, facts, json);
 	shk_json_object_end(json);
 	shk_json_object_end(json);
 }
@@ -690,8 +717,22 @@ static void put_waived(const struct shk_alloc *alloc, struct shk_json *json)
 	shk_json_object_end(json);
 }
 
-void shk_report_allocation(const struct shk_alloc *alloc, int64_t until_s, struct shk_json *json,
-			   const char *key)
+void shk_report_terminating(enum shk_end_reason reason, int64_t deadline_s, struct shk_json *json)
+{
+	if (reason == SHK_END_NONE)
+		return;
+	shk_json_object(json, "terminating");
+	shk_json_string(json, "reason", shk_end_reason_name(reason));
+	shk_json_string(json, "message", shk_end_reason_text(reason));
+	if (deadline_s > 0)
+		shk_json_time(json, "deadline", deadline_s);
+	else
+		shk_json_null(json, "deadline");
+	shk_json_object_end(json);
+}
+
+void shk_report_allocation(const struct shk_alloc *alloc, int64_t until_s,
+			   enum shk_end_reason terminating, struct shk_json *json, const char *key)
 {
 	shk_json_object(json, key);
 	shk_json_string(json, "uid", alloc->uid);
@@ -713,6 +754,7 @@ void shk_report_allocation(const struct shk_alloc *alloc, int64_t until_s, struc
 	shk_json_string(json, "isolation", shk_isolation_class_name(alloc->isolation));
 	shk_json_int(json, "seq", (int64_t)alloc->seq);
 	shk_json_time(json, "since", alloc->since_s);
+	shk_report_terminating(terminating, alloc->deletion_due_s, json);
 	if (alloc->is_lost)
 		shk_json_bool(json, "lost", true);
 	if (until_s == SHK_UNTIL_READY)

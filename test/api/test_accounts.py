@@ -6,6 +6,7 @@ import pytest
 import harness
 import shapes
 from harness import API, problem
+from test_cli import ctl
 
 SUMS = {"gpuEquivalentHours", "memoryGiBHours", "cost", "pendingHours", "waitedHours", "heldBy"}
 
@@ -99,6 +100,8 @@ spec: {namespaces: [thrifty], budget: {gpuHours: "0.0005", cost: 100, period: mo
     assert (answer["verdict"], answer["pods"][0]["code"]) == ("QuotaExceeded", "BudgetSpent")
     budget = daemon.admin.get(API + "/tenants/thrifty/quota").json()["status"]["budget"]
     assert budget["gpuHours"]["percent"] >= 100 > budget["cost"]["percent"]
+    assert [(budget[name]["spent"], budget[name]["limit"]) for name in ("gpuHours", "cost")] == [(True, "0.0005"), (False, "100")]
+    assert ctl("describe", "tenant", "thrifty", server=daemon.admin.url).out.count("spent: no new GPU pods") == 1
     assert 'shikiri_budget_spent_percent{tenant="thrifty",unit="cost"} 0\n' in daemon.admin.get("/metrics").text
 
 

@@ -137,6 +137,28 @@ def test_an_invalid_resource_affects_only_itself(world, spec, text):
     assert text in ready["message"]
     assert (spec_of(daemon, "vision"), spec_of(daemon, "bad")) == ({"namespaces": ["vision-train"]}, None)
     wait_rejected(daemon, "Tenant/bad (Invalid)", "Tenant/vision (Invalid)")
+    warnings = daemon.admin.get(API + "/warnings").json()
+    assert warnings["rejectedResourceDetails"][0] == {"kind": "Tenant", "name": "bad", "reason": "Invalid", "message": ready["message"]}
+    assert (len(warnings["rejectedResourceDetails"]), warnings["rejectedResourcesOmitted"]) == (2, 0)
+
+
+def test_the_warnings_count_the_rejected_resources_that_they_omit(world):
+    for i in range(103):
+        create(world, f"bad-{i:03}", quota={"gpuEquivalents": {"guaranteed": 2, "ceiling": 1}})
+    daemon = start(world)
+    wait_rejected(daemon, *(f"Tenant/bad-{i:03} (Invalid)" for i in range(100)))
+    warnings = daemon.admin.get(API + "/warnings").json()
+    assert [one["name"] for one in warnings["rejectedResourceDetails"]] == [f"bad-{i:03}" for i in range(100)]
+    assert warnings["rejectedResourcesOmitted"] == 3
+
+
+def test_a_tenant_says_that_a_resource_owns_it(world):
+    create(world, "vision", namespaces=["vision-train"])
+    daemon = start(world)
+    tenants = daemon.admin.get(API + "/tenants").json()["items"]
+    assert {one["metadata"]["name"]: one["status"].get("ownedByResource") for one in tenants} == {"in-file": None, "vision": True}
+    assert ["tenants.shikiri.dev/" in ctl("describe", "tenant", name, server=daemon.admin.url).out
+            for name in ("in-file", "vision")] == [False, True]
 
 
 def test_namespaces_move_in_any_order(world):

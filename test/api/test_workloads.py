@@ -74,7 +74,7 @@ def test_a_workload_waits_runs_and_ends(make_daemon):
     found = workloads(daemon)
     train, pair = found["Job/train"], found["PodGroup/pair"]
     assert (train["state"], train["gpuEquivalents"], train["pod"]) == ("Running", "8", "train-0")
-    assert train["pods"] == {"pending": 0, "running": 2, "ended": 0} and 3600 <= train["pendingSeconds"] < 3700
+    assert train["pods"] == {"pending": 0, "running": 2, "terminating": 0, "ended": 0} and 3600 <= train["pendingSeconds"] < 3700
     assert (train["position"], train["code"], train["ended"], train["endReason"]) == (None, None, None, None)
     assert (pair["state"], pair["gpuEquivalents"], pair["position"], pair["pod"]) == ("Pending", "4", 1, "a")
     assert pair["code"] == explain(daemon, "a")["code"] and pair["headline"] and pair["started"] is None
@@ -85,7 +85,7 @@ def test_a_workload_waits_runs_and_ends(make_daemon):
     assert list(workloads(daemon, "?continue=" + page["metadata"]["continue"])) == ["PodGroup/pair"]
 
     remove(daemon, "train-0")
-    assert workloads(daemon)["Job/train"]["pods"] == {"pending": 0, "running": 1, "ended": 1}
+    assert workloads(daemon)["Job/train"]["pods"] == {"pending": 0, "running": 1, "terminating": 0, "ended": 1}
     remove(daemon, "train-1")
     train = workloads(daemon)["Job/train"]
     assert (train["state"], train["endReason"], train["evicted"]) == ("Ended", "Deleted", False)

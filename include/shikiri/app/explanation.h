@@ -43,6 +43,8 @@ struct shk_explanation {
 	const char *code;     /* of the reasons, or Fits, OtherScheduler, PodGated, NotAsked, */
 	const char *state;    /* BoundByOthers, Placed, Ended, NotReady; state: the pod's phase */
 	int64_t since_s;      /* 0: not known */
+	enum shk_end_reason terminating; /* This is NONE unless a deleted pod holds GPUs. */
+	int64_t deadline_s;              /* The grace period of that pod ends then. */
 	struct shk_queue_status queue;
 	const struct shk_code_count *nodes;
 	size_t n_nodes;

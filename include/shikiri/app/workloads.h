@@ -11,10 +11,15 @@ struct shk_workload_status {
 	const char *workload; /* "Kind/name" */
 	const char *tenant;
 	const char *subtenant; /* as in an allocation */
-	const char *pod;       /* the one to explain: Pending, else running, else ended */
+	const char *pod;       /* the one to explain: Pending, terminating, running or ended */
+	const char *oldest;    /* This running pod started first. */
 	int64_t n_pending;
 	int64_t n_running;
+	int64_t n_terminating; /* These are among the running ones. */
 	int64_t n_ended;
+	/* These two are of the terminating pod whose grace period ends first. */
+	enum shk_end_reason terminating;
+	int64_t deadline_s;
 	int64_t parts; /* GPU-equivalents: held, else requested, else held at once before the end */
 	int64_t pending_parts; /* what its Pending pods request */
 	/* These three are of its running pods, else of the Pending, else of the ended ones. */

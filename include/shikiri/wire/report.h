@@ -27,13 +27,18 @@ void shk_report_document(const struct shk_document *document, struct shk_json *j
  *                others use), at least 0
  *   room         what the tenant may still borrow, at least 0 */
 
+/* This is what the view does not know of a tenant. */
+struct shk_tenant_facts {
+	int64_t pending_pods;
+	bool is_blocked; /* One of its Pending pods is within its guarantee, and lacks room. */
+	bool is_owned;   /* A custom resource owns it. */
+};
+
 /* metadata, spec, status (namespaces, unguarded, used, borrowed, lent, overCeiling, deliverable,
  * allocations, pendingPods, state); used, borrowed, lent and deliverable are objects by unit.
- * is_blocked: one of its Pending pods is within its guarantee, and lacks room.
  * totals NULL, here and below: it isn't known who uses what, and status has nothing in it. */
 void shk_report_tenant(struct shk_quota_totals *totals, const struct shk_tenant *tenant,
-		       int64_t pending_pods, bool is_blocked, struct shk_json *json,
-		       const char *key);
+		       struct shk_tenant_facts facts, struct shk_json *json, const char *key);
 /* metadata, spec {unit: {guaranteed, ceiling, lendable}}, status {unit: {used, borrowed, lent,
  * overCeiling, deliverable, room}}. */
 void shk_report_quota(struct shk_quota_totals *totals, const struct shk_tenant *tenant,
@@ -46,9 +51,11 @@ void shk_report_subtenant(const struct shk_view *view, const struct shk_moment *
 void shk_report_subtenant_name(const char *name, struct shk_json *json);
 /* What closes the doors of these namespaces, as one line to paste. */
 void shk_report_guarding(const char *const *namespaces, size_t n, struct shk_buf *out);
+/* The field "terminating". Nothing for the reason NONE. deadline_s 0: there is no grace period. */
+void shk_report_terminating(enum shk_end_reason reason, int64_t deadline_s, struct shk_json *json);
 /* The record of the admin API. until_s: so long is the place of a pod kept that has vanished; 0: it
  * is there, and "until" isn't. SHK_UNTIL_READY: null. */
-void shk_report_allocation(const struct shk_alloc *alloc, int64_t until_s, struct shk_json *json,
-			   const char *key);
+void shk_report_allocation(const struct shk_alloc *alloc, int64_t until_s,
+			   enum shk_end_reason terminating, struct shk_json *json, const char *key);
 
 #endif

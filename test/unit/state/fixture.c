@@ -278,14 +278,14 @@ const char *fixture_describe(const struct shk_edition *edition, struct shk_arena
 		struct shk_alloc alloc = *allocs[i];
 
 		alloc.seq = 0; /* the ledger gives it */
-		shk_report_allocation(&alloc, 0, &json, NULL);
+		shk_report_allocation(&alloc, 0, SHK_END_NONE, &json, NULL);
 	}
 	for (size_t i = 0; i < documents->n_tenants; i++) {
 		struct shk_tenant tenant = documents->tenants[i];
 
 		tenant.meta = (struct shk_object_meta){0}; /* likewise */
-		shk_report_tenant(shk_quota_totals_new(&edition->view, &moment, arena), &tenant, 0,
-				  false, &json, NULL);
+		shk_report_tenant(shk_quota_totals_new(&edition->view, &moment, arena), &tenant,
+				  (struct shk_tenant_facts){0}, &json, NULL);
 	}
 	shk_json_array_end(&json);
 	text = shk_arena_strdup(arena, out.data);
