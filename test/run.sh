@@ -12,9 +12,10 @@ scenes, and tests of the daemon and the CLI over HTTP.
 
   --quick           Run only unit, prop-quick, scenario and lint.
   --ci              Also run the simulator's random scenes, the ledger's faults, sanitizers, all API
-                    tests, PostgreSQL, a real control plane, the dashboard and the linters.
+                    tests, the other libmicrohttpd series, PostgreSQL, a real control plane, the
+                    dashboard and the linters.
   --full            Also run random fuzzing, coverage, the long tests, other Kubernetes versions,
-                    the other libmicrohttpd series, real kubelets, arm64 and a build for macOS.
+                    real kubelets, arm64 and a build for macOS.
                     Reuses each suite that --full has passed for the same sources, unless the
                     variable CI is set. Delete build-logs/passed to start over.
   --suite NAME      Run only this suite. bench and mutation run only when they are named.
@@ -386,9 +387,9 @@ export TSAN_OPTIONS="halt_on_error=1:second_deadlock_stack=1"
 QUICK=(unit prop-quick scenario lint)
 # Longest first, so that the workers finish together.
 PLAIN=(http unit prop-quick scenario sim-kept)
-CI=(e2e api clang-tidy unit-asan tsan ui cppcheck http-asan sim sim-asan postgres model crash prop ledger-faults "${PLAIN[@]}"
-	fuzz-replay linters lint)
-FULL=(nodes "${CI[@]}" api-asan ledger-asan scenario-asan prop-asan coverage arm64 libmicrohttpd e2e-1.34.4 e2e-1.37.2 e2e-1.38.0-rc.0 fuzz macos)
+CI=(e2e api clang-tidy unit-asan tsan ui cppcheck http-asan libmicrohttpd sim sim-asan postgres model crash prop ledger-faults
+	"${PLAIN[@]}" fuzz-replay linters lint)
+FULL=(nodes "${CI[@]}" api-asan ledger-asan scenario-asan prop-asan coverage arm64 e2e-1.34.4 e2e-1.37.2 e2e-1.38.0-rc.0 fuzz macos)
 # The API tests that show the main features, and need no other program.
 HTTP=(test/api/test_{admin_reads,apply,cli,cli_demo,dry_run,extender_captures,guarantees,health,ledger_upgrade}.py
 	test/api/test_live_{bind,pod_groups,preempt,reclaim}.py test/api/test_{ceiling_evictions,mig_strategies,moves,own_victims,patient_evictions}.py)

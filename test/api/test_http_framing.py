@@ -170,6 +170,19 @@ def test_query_is_plain(listener, query):
                       f"Content-Length: 2\r\n\r\n{{}}", 400)
 
 
+@pytest.mark.parametrize("line", ["GET /livez?{}", "GET /{}?a=1&b", "GET /livez?a={}", "{} /livez?a"])
+def test_a_long_request_line_without_headers(make_daemon, line):
+    """libmicrohttpd 1.0.1 reuses the end of a head that nearly fills its buffer, and took a parameter for the last header."""
+    daemon = make_daemon()
+    for listener in (daemon.extender, daemon.admin):
+        for size in range(15_000, 33_000, 1_000):
+            with listener.raw() as raw:
+                raw.send_some(line.format("A" * size) + " HTTP/1.0\r\n\r\n")
+                answer = raw.read_all()
+            assert not answer or answer.startswith(b"HTTP/1."), answer
+    assert daemon.admin.get("/livez").status == 200
+
+
 @pytest.mark.parametrize("data", [
     "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n", "GET / HTTP/3.0\r\n\r\n", "GET / HTTP/0.9\r\n\r\n",
     "GET / HTTX/1.1\r\n\r\n", "GET /\r\n\r\n", "GET\r\n\r\n", "\r\n\r\n\r\nX\r\n\r\n",
