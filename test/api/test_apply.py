@@ -214,3 +214,18 @@ def test_an_error_names_its_document_among_several(make_daemon, is_list, pointer
     error, = problem(make_daemon().admin.post(API + "/apply", text, "application/yaml"), 422)["errors"]
     assert error["pointer"].startswith(pointer) and error["detail"].startswith(subject)
     assert error["detail"].count("Tenant/") == bool(subject)
+
+
+def test_apply_refuses_an_etag_that_it_cannot_check(make_daemon):
+    daemon = make_daemon()
+    assert apply(daemon, NEW).status == 200
+    old = daemon.admin.get(API + "/tenants/robotics")
+    assert apply(daemon, NEW.replace('"4"', '"2"')).status == 200
+
+    def ceiling():
+        return daemon.admin.get(API + "/tenants/robotics").json()["spec"]["quota"]["gpuEquivalents"]["ceiling"]
+
+    for query in ("", "?dryRun=All"):
+        refusal = daemon.admin.post(API + "/apply" + query, NEW, "application/yaml", {"If-Match": old.header("ETag")})
+        assert "PUT or PATCH" in problem(refusal, 400)["detail"] and ceiling() == "2"
+    assert daemon.admin.post(API + "/apply", NEW, "application/yaml", {"If-Match": "*"}).status == 200 and ceiling() == "4"
