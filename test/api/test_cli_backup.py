@@ -1,5 +1,6 @@
 """`shikirictl ledger backup --to` on both databases, and downloads that fail."""
 import http.server
+import shutil
 import threading
 
 import harness
@@ -50,6 +51,15 @@ def test_a_download_does_not_fill_the_ledgers_volume(make_daemon, volume, folder
     assert resize(8).returncode == 0
     result = download(folder / "backup.db", daemon.admin.url)
     assert result.status == 1 and "more free space" in result.err and not list(folder.iterdir())
+
+
+def test_a_backup_to_a_path_does_not_fill_the_ledgers_volume(make_daemon, volume, folder):
+    directory, resize = volume
+    daemon = make_daemon(args=("--ledger", str(directory / "ledger.db")))
+    assert resize((shutil.disk_usage(directory).used >> 20) + 8).returncode == 0
+    result = ctl("ledger", "backup", str(directory / "backup.db"), server=daemon.admin.url)
+    assert result.status == 1 and f"{directory}/backup.db needs" in result.err and not list(directory.glob("backup*"))
+    assert ctl("ledger", "backup", str(folder / "backup.db"), server=daemon.admin.url).status == 0
 
 
 @pytest.mark.parametrize("has_length, message", [(True, "is incomplete"), (False, "did not return a complete ledger")])
