@@ -8,7 +8,7 @@
 struct least_charges {
 	const struct shk_view *view;
 	struct shk_arena *arena;
-	struct shk_map index; /* "RESOURCE MODEL" -> index into items */
+	struct shk_map index; /* "REFUSED_PARTS RESOURCE MODEL" -> index into items */
 	struct least_offer *items;
 	size_t cap;
 	struct shk_map labelled;  /* product label -> its first node in the view */
@@ -27,8 +27,8 @@ struct shk_alloc least_charge(const struct least_charges *charges, const struct 
 					       const struct shk_device_request *request),
 			      void *context);
 /* What n such allocations leave free on new nodes like the largest that there is, or else nothing.
- */
-struct shk_alloc least_spare(const struct least_charges *charges, const struct shk_alloc *alloc,
-			     int64_t n);
+ * The allocation is the claim's least charge. */
+struct shk_alloc least_spare(const struct least_charges *charges, const struct shk_claim *claim,
+			     const struct shk_alloc *alloc, int64_t n);
 
 #endif

@@ -12,6 +12,7 @@
 
 #define SEARCH_WORK INT64_C(20000) /* The exact search gives up after so many node checks. */
 #define NEVER       "would not fit even on an empty cluster, because "
+#define NOT_ALL     ". Not all nodes suit its pod "
 
 /* These say nothing about the group, or they end by themselves. */
 static const uint64_t beside_the_point =
@@ -151,9 +152,11 @@ static int count_unmet_labels(const struct shk_pod *pod, const struct shk_node *
 	return n;
 }
 
-/* This is least for the node that the pod was most likely meant for. */
+/* This is least for the node that the pod was most likely meant for. NotWholeGpus wins a tie,
+ * because the pod needs only a selector there. */
 static int distance(const struct shk_claim *claim, const struct shk_node *node, uint64_t refusals)
 {
+	bool is_parted = refusals == SHK_REASON_BIT(NOT_WHOLE_GPUS);
 	int n = node->base->n_pools == 0 ? 10000 : 0;
 
 	if (refusals & SHK_REASON_BIT(NODE_NOT_SELECTED))
@@ -162,7 +165,7 @@ static int distance(const struct shk_claim *claim, const struct shk_node *node, 
 		n += 50;
 	for (refusals &= ~busy; refusals; refusals &= refusals - 1)
 		n++;
-	return n;
+	return 2 * n - is_parted;
 }
 
 static struct shk_misfit find_member_without_node(struct proof *proof, size_t set)
@@ -192,6 +195,28 @@ static struct shk_misfit find_member_without_node(struct proof *proof, size_t se
 							tell_example(proof, refusal)),
 				   .set = set,
 				   .has_no_node = true};
+}
+
+/* Finds the first node that only these reasons close to the set. */
+static struct shk_refusal find_closed_node(struct proof *proof, size_t set, uint64_t reasons)
+{
+	for (size_t i = 0; i < proof->view->n_nodes; i++) {
+		uint64_t refusals = proof->packing.refusals[set][i];
+
+		if (refusals && !(refusals & ~reasons))
+			return find_refusal(proof, set, i);
+	}
+	return (struct shk_refusal){0};
+}
+
+/* The sentence begins with the text, and goes on to name a member and the node that refuses it. */
+static struct shk_misfit name_closed_node(const struct proof *proof, const char *text, size_t set,
+					  struct shk_refusal closed)
+{
+	return (struct shk_misfit){.text = text,
+				   .rest = shk_arena_printf(proof->texts, " (%s)%s", closed.code,
+							    tell_example(proof, closed)),
+				   .set = set};
 }
 
 /* --- sums ------------------------------------------------------------------------------------- */
@@ -229,7 +254,7 @@ static const char *print(const struct proof *proof, int64_t parts)
 }
 
 /* With a MigPool, the nodes have the resources of all layouts at once, so the sum is too high. */
-static const char *tell_cluster_size(struct proof *proof)
+static const char *tell_cluster_size(struct proof *proof, bool has_parts)
 {
 	const struct shk_measure measure = shk_measure_read("gpuEquivalents");
 	int64_t capacity = shk_books_capacity(proof->view->books, "gpuEquivalents");
@@ -239,7 +264,8 @@ static const char *tell_cluster_size(struct proof *proof)
 	    proof->view->tenancy->documents->n_mig_pools > 0)
 		return NULL;
 	return shk_arena_printf(proof->texts, "needs at least %s GPUs, but the cluster has %s",
-				print(proof, need), print(proof, capacity));
+				print(proof, need),
+				has_parts ? "too few whole ones" : print(proof, capacity));
 }
 
 static bool has_one_priority(const struct shk_misfit_question *question)
@@ -275,14 +301,14 @@ static const char *tell_limit(struct proof *proof, const struct shk_limits *limi
 				who->tenant->name, print(proof, limit->guaranteed));
 }
 
-static const char *tell_sums(struct proof *proof)
+static const char *tell_sums(struct proof *proof, bool has_parts)
 {
 	const struct shk_claim *claim = proof->question->sets->claim;
 	const struct shk_identity who =
 	    shk_pod_identify(proof->view, claim->pod, proof->packing.arena);
 	const struct shk_asker asker = {
 	    .tenant = who.tenant, .subtenant = who.subtenant, .priority = claim->priority};
-	const char *text = tell_cluster_size(proof);
+	const char *text = tell_cluster_size(proof, has_parts);
 	struct shk_limits limits;
 
 	shk_limits_build_own(proof->view,
@@ -291,6 +317,22 @@ static const char *tell_sums(struct proof *proof)
 	for (size_t i = 0; i < limits.n && !text; i++)
 		text = tell_limit(proof, &limits, &limits.items[i]);
 	return text;
+}
+
+/* The sums count whole GPUs for a member that could have slices or replicas by selecting them. */
+static struct shk_misfit find_excess(struct proof *proof)
+{
+	struct shk_refusal parts = {0};
+	const char *text;
+	size_t set = 0;
+
+	while (set < proof->question->n_sets && !parts.code)
+		parts = find_closed_node(proof, set++, SHK_REASON_BIT(NOT_WHOLE_GPUS));
+	text = tell_sums(proof, parts.code != NULL);
+	if (!text || !parts.code)
+		return (struct shk_misfit){.text = text};
+	return name_closed_node(proof, shk_arena_printf(proof->texts, "%s" NOT_ALL, text), set - 1,
+				parts);
 }
 
 /* --- the members together --------------------------------------------------------------------- */
@@ -326,43 +368,24 @@ static const char *tell_condition(const struct proof *proof)
 	return NULL;
 }
 
-/* Finds the first node that only these reasons close to the set. */
-static struct shk_refusal find_closed_node(struct proof *proof, size_t set, uint64_t reasons)
-{
-	for (size_t i = 0; i < proof->view->n_nodes; i++) {
-		uint64_t refusals = proof->packing.refusals[set][i];
-
-		if (refusals && !(refusals & ~reasons))
-			return find_refusal(proof, set, i);
-	}
-	return (struct shk_refusal){0};
-}
-
-/* It also names what closes other nodes to one of these sets. A taint or a NodePool comes first,
- * because the pod's owner does not see it in the manifest. If there is another cause, a selector is
- * probably meant as it is. */
+/* It also names what closes other nodes to one of these sets. Taints, NodePools and slices come
+ * first, because the pod's owner does not see them in the manifest. If there is another cause, a
+ * selector is probably meant as it is. */
 static struct shk_misfit tell_crowd(struct proof *proof, size_t first, size_t end)
 {
-	const uint64_t causes[] = {SHK_REASON_BIT(NODE_TAINTED) |
-				       SHK_REASON_BIT(NODE_POOL_NOT_ALLOWED),
-				   ~SHK_REASON_BIT(RESOURCE_NOT_OFFERED)};
+	const uint64_t causes[] = {
+	    SHK_REASON_BIT(NODE_TAINTED) | SHK_REASON_BIT(NODE_POOL_NOT_ALLOWED),
+	    SHK_REASON_BIT(NOT_WHOLE_GPUS), ~SHK_REASON_BIT(RESOURCE_NOT_OFFERED)};
 	const char *condition = tell_condition(proof);
+	const char *text = condition ? shk_arena_printf(proof->texts, NEVER "%s" NOT_ALL, condition)
+				     : NEVER "too few nodes suit its pod ";
 
-	for (size_t i = 0; i < (condition ? 1 : sizeof causes / sizeof causes[0]); i++) {
+	for (size_t i = 0; i < (condition ? 2 : sizeof causes / sizeof causes[0]); i++) {
 		for (size_t set = first; set < end; set++) {
 			const struct shk_refusal closed = find_closed_node(proof, set, causes[i]);
 
-			if (!closed.code)
-				continue;
-			return (struct shk_misfit){
-			    .text = condition
-					? shk_arena_printf(proof->texts,
-							   NEVER "%s. Not all nodes suit its pod ",
-							   condition)
-					: NEVER "too few nodes suit its pod ",
-			    .rest = shk_arena_printf(proof->texts, " (%s)%s", closed.code,
-						     tell_example(proof, closed)),
-			    .set = set};
+			if (closed.code)
+				return name_closed_node(proof, text, set, closed);
 		}
 	}
 	if (!condition)
@@ -453,7 +476,7 @@ static struct shk_misfit prove(struct proof *proof)
 	/* Most groups fit at the first try, which spares the proofs. */
 	if (shk_packing_search(&proof->packing, 0) == SHK_PACKING_FITS)
 		return misfit;
-	misfit.text = tell_sums(proof);
+	misfit = find_excess(proof);
 	if (misfit.text || proof->has_unknown_node)
 		return misfit;
 	misfit = find_crowd(proof);
