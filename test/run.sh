@@ -451,6 +451,8 @@ run_suite() {
 		run_counted sim-mixed 600 build-release/test/sim/sim --first 4000001 --seeds 60
 		run_counted sim-operators 600 build-release/test/sim/sim --first 5000001 --seeds 150
 		run_counted sim-shares 600 build-release/test/sim/sim --first 6000001 --seeds 45
+		run_counted sim-whole 600 build-release/test/sim/sim --first 11000001 --seeds 150
+		run_counted sim-whole-busy 600 build-release/test/sim/sim --first 11900001 --seeds 10 --max-faulty 4
 		run_counted sim-guide 600 build-release/test/sim/sim --guide --first 50001 --seeds 100
 		run_counted sim-small 600 build-release/test/sim/sim --first 10000001 --seeds 500
 		run_counted sim-busy 1800 build-release/test/sim/sim --first 8100001 --seeds 60 --max-faulty 4

@@ -67,6 +67,7 @@ enum {
 	NO_QUOTA = 8,
 	ONLY_QUOTA = 16, /* as if no pod were in the way */
 	BORROWING = 32,  /* even if the guarantee has room for it */
+	BY_NAME = 64,    /* as kube-scheduler, which takes slices and replicas for whole GPUs */
 };
 
 int hardware_capacity(int node, enum hardware hardware, int resource);

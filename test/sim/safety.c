@@ -413,6 +413,7 @@ void check_bind(struct pod *pod, int node)
 	    pod->created_ms > world.refused_dra_ms)
 		violate("unchecked-claim", pod, "is bound to n%d while a DRA kind is refused",
 			node);
+	check_whole_gpus(pod, node, "is bound to");
 	if (!may_use_node(pod->spec->tenant, node))
 		violate("node-pool", pod, "may not use n%d", node);
 	if (is_calm_since(world.now_ms) && !is_within_ceilings(&layout, pod, node))

@@ -64,6 +64,7 @@ static const struct field scene_fields[] = {
     FIELD(scene, reclaims_surplus, NUMBER, NULL),
     FIELD(scene, disguises, NUMBER, NULL),
     FIELD(scene, is_mig_single, NUMBER, NULL),
+    FIELD(scene, omits_selectors, NUMBER, NULL),
     FIELD(scene, reclaim_after_s, NUMBER, NULL),
     FIELD(scene, eviction_gap_ms, NUMBER, NULL),
     FIELD(scene, protects_same_unit, NUMBER, NULL),
