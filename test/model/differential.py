@@ -280,7 +280,7 @@ class Case(scheduler.Preempting, lending.Lending):
         large = [v for name, v in expected.items() if v.code in OVER_QUOTA and self.world.could_hold(name, pod)]
         if large and furthest <= ROWS.index(("NodeTooSmall",)):
             codes = {max(large, key=lambda v: v.row).code}
-        later = [v for name, v in expected.items() if codes == {"NodeTooSmall"} and self.world.could_serve_later(name, pod, v.code)]
+        later = [v for name, v in expected.items() if codes <= {"NodeTooSmall", "NotWholeGpus"} and self.world.could_serve_later(name, pod, v.code)]
         if later:
             last = max(later, key=lambda v: v.row)
             codes = set(last.codes or (last.code,))

@@ -31,6 +31,7 @@ class Generator:
         self.random = random.Random(seed)
         self.models = random.Random(seed)  # apart, so that a seed's cluster doesn't hang on its quotas
         self.division = random.Random(f"subtenants {seed}")  # likewise
+        self.selectors = random.Random(f"selectors {seed}")  # likewise
         self.serial = 0
         self.documents: list[dict] = []
         self.nodes: list[dict] = []
@@ -677,6 +678,8 @@ class Generator:
                 {"ephemeralContainers": [{"name": "debug",
                                           "resources": {"limits": {"nvidia.com/gpu": "1"}}}]},
                 {"priorityClassName": "system-node-critical"}, {"nodeSelector": {"a": "b"}}))
+        if vector.get("nvidia.com/gpu", 0) > 1:
+            self.select(pod)
         if self.chance(3):
             self.spoil(pod["spec"]["containers"][0], self.pick(vector))
         notes = {}
@@ -690,6 +693,13 @@ class Generator:
             pod["spec"]["priority"] = self.pick((0, 500, 5000, 5000, 950000))
         pod["status"] = {"phase": "Pending"}
         return pod
+
+    def select(self, pod: dict) -> None:
+        """Half of these pods name a node or its product, and so may get several slices or replicas."""
+        labels = self.selectors.choice([node["metadata"]["labels"] for node in self.nodes if "nvidia.com/gpu" in node["status"]["capacity"]] or [{}])
+        key = self.selectors.choice(("kubernetes.io/hostname", "nvidia.com/gpu.product", "", ""))
+        if key in labels:
+            pod["spec"]["nodeSelector"] = {key: labels[key]}
 
     def urgent(self) -> dict:
         """A pod that may push others out, and mostly wants to be where somebody is."""

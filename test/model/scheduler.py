@@ -32,7 +32,7 @@ def excludes(world: World, pod: dict, name: str) -> str:
     """The code of the scheduler's filter that the node fails, or "". Generated nodes have no taints."""
     node = world.nodes[name]
     here = [row for row in [*world.allocations.values(), *world.plain.values()] if row.node == name]
-    if not pod["spec"].get("nodeSelector", {}).items() <= node.labels.items():
+    if not pod["spec"].get("nodeSelector", {}).items() <= node.own_labels.items():
         return "NodeNotSelected"
     return "" if has_room(node, here, pod) else "InsufficientResources"
 
