@@ -375,7 +375,8 @@ class Generator:
         suffix = "" if renamed or self.chance(30) else "-SHARED"
         strategy = self.pick((None, "single", "mixed"))
         beside = self.pick((0, 1, 2)) if strategy == "mixed" else 0  # cards cut by MIG, counted too
-        self.describe(product + suffix, number + beside, replicas, sharing, strategy=strategy)
+        missing = int(replicas == 10)  # The device plugin does not offer this GPU.
+        self.describe(product + suffix, number + beside + missing, replicas, sharing, strategy=strategy)
         self.capacity["nvidia.com/gpu.shared" if renamed else "nvidia.com/gpu"] = number * replicas
 
     def sliced_mig(self) -> None:
