@@ -8,13 +8,24 @@ const box = document.createElement("div");
 box.className = "hint";
 box.hidden = true;
 document.body.append(box);
-addEventListener("keydown", (event) => event.key === "Escape" && (box.hidden = true));
+
+let pointed = null; // This is the event by which the pointer reached a piece.
+let describe = () => null;
+
+function point(event) {
+  pointed = event;
+  drawHint();
+}
+
+box.onpointerleave = () => point(null);
+addEventListener("keydown", (event) => event.key === "Escape" && point(null));
 
 const say = (alloc, sample) => [
   h("b", {}, `${alloc.namespace}/${alloc.name}`),
   h("span", {}, `${alloc.tenant}, for ${since(alloc.since)}`),
   h("span", {}, `${holds(alloc)}${alloc.quotaClass === "borrowed" ? ", borrowed" : ""}`),
   h("span", {}, wall(alloc.isolation)),
+  ...(alloc.terminating ? [h("span", {}, "Terminating")] : []),
   ...(sample ? [h("span", {}, activityText(sample))] : []),
 ];
 
@@ -23,6 +34,15 @@ function place({ clientX, clientY }) {
   const isLow = clientY + 16 + box.offsetHeight > innerHeight;
   box.style.setProperty("left", `${Math.max(8, left)}px`);
   box.style.setProperty("top", `${isLow ? clientY - box.offsetHeight - 12 : clientY + 14}px`);
+}
+
+// The hint follows the page: it has the latest figures, and goes with its piece.
+export function drawHint() {
+  const content = pointed?.target.isConnected && describe(pointed.target.dataset);
+  box.toggleAttribute("hidden", !content);
+  if (!content) return;
+  render(box, content);
+  place(pointed);
 }
 
 // Props for what holds the drawings.
@@ -34,16 +54,13 @@ export function hint(nodes, samples) {
     }
     return null;
   };
+  describe = ({ uid, note }) => {
+    const alloc = uid && find(uid);
+    return alloc ? say(alloc, samples?.get(uid)) : note && [note];
+  };
   return {
-    onpointerover: (event) => {
-      const { uid, note } = event.target.dataset;
-      const alloc = uid && find(uid);
-      box.hidden = !alloc && !note;
-      if (box.hidden) return;
-      render(box, alloc ? say(alloc, samples?.get(uid)) : [note]);
-      place(event);
-    },
-    onpointerleave: (event) => event.relatedTarget !== box && (box.hidden = true),
+    onpointerover: point,
+    onpointerleave: (event) => event.relatedTarget !== box && point(null),
     onclick: (event) => {
       const alloc = event.target.dataset.uid && find(event.target.dataset.uid);
       if (alloc) location.hash = `#pod/${alloc.namespace}/${alloc.name}`;

@@ -68,6 +68,15 @@ def windows(browser):
 
 
 @pytest.fixture
+def later(browser):
+    """A window in which time can pass."""
+    one = browsers.Window(browser)
+    one.page.clock.install()
+    yield one
+    one.context.close()
+
+
+@pytest.fixture
 def window(browser, windows, pictures, request):
     """window(daemon, view) opens the page there. Whatever goes wrong in it fails the test.
 

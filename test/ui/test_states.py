@@ -4,7 +4,6 @@ import re
 import pytest
 from playwright.sync_api import expect
 
-import browser as browsers
 import clusters
 import harness
 import ports
@@ -28,15 +27,6 @@ def serve(tmp_path):
     for one in made:
         one.stop()
     reservation.close()
-
-
-@pytest.fixture
-def later(browser):
-    """A window in which time can pass."""
-    one = browsers.Window(browser)
-    one.page.clock.install()
-    yield one
-    one.context.close()
 
 
 def test_a_lost_connection_is_said_and_comes_back(later, serve):
