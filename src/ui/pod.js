@@ -51,7 +51,8 @@ const placed = (alloc) =>
     h("dt", {}, "Activity"),
     h("dd", {}, activityText(useSamples(`?node=${encodeURIComponent(alloc.node)}`).get(alloc.uid))),
     h("dt", {}, "Quota"),
-    h("dd", {}, alloc.quotaClass === "borrowed" ? "borrowed (can be reclaimed)" : alloc.quotaClass),
+    h("dd", {}, alloc.quotaClass,
+      alloc.quotaClass === "borrowed" && !alloc.terminating && " (can be reclaimed)"),
     h("dt", {}, "Tenant"), h("dd", {}, tenantLink(alloc.tenant)),
     alloc.subtenant && [h("dt", {}, "Subtenant"), h("dd", {}, alloc.subtenant)],
     h("dt", {}, "Since"), h("dd", {}, moment(alloc.since))));
@@ -65,11 +66,13 @@ const queued = (pod) =>
 function show(explanation, allocations, [namespace, name]) {
   const { headline, detail, since: from, nodes, timeline: events, unblockers, elsewhere: others,
     scoring: scores } = explanation;
-  const alloc = allocations.items.find((one) => one.name === name);
+  // A force-deleted pod may still hold its GPUs while a new pod has its name.
+  const alloc = allocations.items.find((one) =>
+    one.name === name && (explanation.terminating || one.terminating?.deadline !== null));
   return [
     h("p", { class: "headline" }, headline),
     Boolean(detail) && h("p", {}, detail),
-    from && !alloc && explanation.code !== "Ended" &&
+    from && !alloc && explanation.code !== "Ended" && !explanation.terminating &&
       h("p", { class: "quiet" }, `Pending for ${since(from)}.`),
     alloc && placed(alloc),
     queued(explanation),

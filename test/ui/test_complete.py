@@ -129,6 +129,14 @@ def test_a_dry_run_counts_the_nodes_that_it_does_not_draw(window, site):
     expect(page.get_by_text("and 6 more nodes")).to_be_visible()
 
 
+def test_a_refused_pod_lists_the_nodes_that_offer_its_resource(window, large):
+    page = window(large, "try")
+    give(page, json.dumps(shapes.pod("p", {N + "gpu.shared": 64})))
+    rejected = page.locator("section", has=page.get_by_role("heading", name="Rejected nodes"))
+    expect(rejected.get_by_role("listitem").first).to_contain_text("gpu-l40s-")
+    expect(rejected).to_contain_text("The report leaves out 950 nodes.")
+
+
 def test_the_overview_counts_what_it_leaves_out(window, site):
     page = window(site)
     for panel, text in (("Tenants", "and 2 more"), ("Next in the queue", "and 1 more")):

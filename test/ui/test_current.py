@@ -227,6 +227,21 @@ def test_the_pods_follow_the_memberships(members, window):
     expect(others).to_have_count(0)
 
 
+def test_a_deleted_node_goes_with_its_last_pod(world, window):
+    world.running("orphan", "cards-a")
+    daemon = world.start()
+    page = window(daemon, "cards?node=cards-a")
+    world.api.remove("nodes", "cards-a")
+    problem = page.get_by_text("deleted, but still has pods")
+    expect(problem).to_be_visible()
+    world.running("other", "cards-b")
+    expect(page.locator("[data-uid]")).to_have_count(1)
+    commands = page.locator(".details code").all_inner_texts()
+    world.api.kubelet.terminate("vision-train", "orphan")
+    expect(problem).to_have_count(0)
+    assert commands == []
+
+
 # --- the map's tooltip --------------------------------------------------------------------------
 
 def test_the_tooltip_stays_on_the_map(site, window):
