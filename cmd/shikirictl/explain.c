@@ -95,8 +95,11 @@ static const char *first_sentence(struct cli *cli, const char *text)
 
 static const char *message_of(struct cli *cli, const struct shk_reason_row *row)
 {
+	const char *subject =
+	    row == shk_reason_row(SHK_REASON_NO_PRICE) ? " <GPU model>" : " <resource or unit>";
+
 	return shk_arena_printf(&cli->arena, "%s%s", row->sentence,
-				row->has_subject ? " <resource or unit>" : "");
+				row->has_subject ? subject : "");
 }
 
 /* only NULL: all of them. */

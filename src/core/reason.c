@@ -77,13 +77,11 @@ bool shk_reason_invites_preemption(enum shk_reason reason)
 
 enum shk_reason shk_reason_find(const char *code)
 {
-	uint64_t found = 0;
-
-	for (int i = SHK_UNDECIDED + 1; i < SHK_FITS; i++) {
-		if (strcmp(rows[i].code, code) == 0)
-			found |= UINT64_C(1) << i;
+	for (enum shk_reason reason = SHK_UNDECIDED + 1; reason < SHK_FITS; reason++) {
+		if (strcmp(rows[reason].code, code) == 0)
+			return reason;
 	}
-	return found ? shk_reasons_take_first(&found) : SHK_UNDECIDED;
+	return SHK_UNDECIDED;
 }
 
 /* Returns the length that the text would have without the buffer's end. */

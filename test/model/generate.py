@@ -154,6 +154,8 @@ class Generator:
                      self.a_profile() + ".shared"),
                     self.random.randint(1, 3))
                 spec["quota"] = {unit + self.a_model(): self.limit(unit) for unit in units}
+            if (self.seed + i) % 7 == 0:
+                spec["budget"] = {"cost": "9999", "period": "week"}
             self.document("Tenant", name, spec)
         if chance(60):
             self.make_bands()
@@ -177,7 +179,7 @@ class Generator:
                                for unit in draw.sample(sorted(units), draw.choice((0, 1, 1, 2)))
                                if "/" not in unit or unit.startswith(("gpuEq", "nvidia.com/gpu"))}
         if draw.random() < 0.2:
-            limits["budget"] = draw.choice(({}, {"gpuHours": "0", "period": "week"}, {"gpuHours": "9999", "period": "week"}))
+            limits["budget"] = draw.choice(({}, {"gpuHours": "0", "period": "week"}, {"cost": "9999", "period": "week"}))
         return limits
 
     def make_bands(self) -> None:
