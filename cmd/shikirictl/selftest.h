@@ -41,6 +41,7 @@ struct selftest_pod {
 	int64_t n_devices;
 	const char *runtime_class; /* NULL: that of --runtime-class */
 	bool asks_for_all;         /* with NVIDIA_VISIBLE_DEVICES=all */
+	bool is_exempt; /* Admission must not hide GPUs from it, so it runs in no tenant. */
 	bool sets_node_name;
 	bool uses_default_scheduler;
 };
@@ -48,7 +49,7 @@ struct selftest_pod {
 struct selftest {
 	struct cli *cli;
 	struct doctor doctor;
-	const char *name;       /* of the PriorityClass */
+	const char *name;       /* of the PriorityClass, and of the exempt namespace */
 	const char *tenants[2]; /* each is also a namespace and a trust domain */
 	int64_t wait_ms;
 	struct selftest_plan plan;
@@ -92,6 +93,7 @@ bool selftest_is_selected(const struct selftest *test, const struct shk_value *n
 /* --- selftest_objects.c ---------------------------------------------------------------------- */
 
 const char *selftest_image(const struct selftest *test);
+const char *selftest_namespace_of(const struct selftest *test, const struct selftest_pod *pod);
 /* As JSON. */
 const char *selftest_pod_manifest(struct selftest *test, const struct selftest_pod *pod);
 /* The body of a dry run of the first pod, and of the second if it requests devices. */

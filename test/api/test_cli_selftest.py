@@ -28,7 +28,8 @@ class Cluster(Kubectl):
         self.daemon = world.start()
         self.created = []
         self.schedules = True
-        self.rejects_variable = self.sets_void = False
+        self.rejects_variable = self.sets_void = False  # as a policy of the site would, in every namespace
+        self.image_has_variable = False
         self.objects[RUNTIME_CLASSES] = {"items": []}
         self.has_pod = threading.Event()
         self.smi = {"first": H100.format(0), "second": "".join(map(H100.format, range(1, 8))), "unrequested": None}
@@ -36,7 +37,7 @@ class Cluster(Kubectl):
     def create(self, _, flags, stdin):
         manifest = json.loads(stdin)
         if manifest["kind"] == "Pod":
-            self.hide_gpus(manifest["spec"]["containers"][0])
+            self.hide_gpus(manifest["metadata"]["namespace"], manifest["spec"]["containers"][0])
         if flags.get("--dry-run") == "server":
             if "nodeName" in manifest["spec"] or "schedulerName" not in manifest["spec"]:
                 raise Refusal("ValidatingAdmissionPolicy 'shikiri-pods' with binding 'shikiri-pods' denied request")
@@ -49,10 +50,11 @@ class Cluster(Kubectl):
             self.has_pod.set()
         return manifest
 
-    def hide_gpus(self, container):
-        if self.rejects_variable and "env" in container:
+    def hide_gpus(self, namespace, container):
+        is_guarded = self.api.get("namespaces", namespace)["metadata"]["labels"].get("shikiri.dev/guarded") != "false"
+        if (is_guarded or self.rejects_variable) and "env" in container:
             raise Refusal("ValidatingAdmissionPolicy 'shikiri-visible-devices' denied request")
-        if self.sets_void and "limits" not in container["resources"]:
+        if (is_guarded or self.sets_void) and "limits" not in container["resources"]:
             container["env"] = [{"name": "NVIDIA_VISIBLE_DEVICES", "value": "void"}]
 
     def add_node(self, node):
@@ -79,7 +81,9 @@ class Cluster(Kubectl):
 
     def logs(self, words, *_):
         smi = self.smi[words[0]]
-        return ("" if smi is None else f"#smi\n{smi}") + "\n#end\n"
+        env = self.pods()[words[0]]["containers"][0].get("env")
+        has_all = env[0]["value"] == "all" if env else self.image_has_variable
+        return "#all\n" * has_all + ("" if smi is None else f"#smi\n{smi}") + "\n#end\n"
 
     def delete(self, words, flags, _):
         if flags.get("--interactive") != "false":  # as with a kuberc that asks before deleting
@@ -200,18 +204,17 @@ def test_unknown_runtime_classes_prove_nothing(cluster):
     assert cluster.selftest()[1]["UnrequestedGPUs"].startswith("skipped: cannot list RuntimeClasses")
 
 
-def test_admission_must_also_override_the_images_variable(cluster):
-    cluster.rejects_variable = True
-    status, checks = cluster.selftest()
-    assert status == 1 and list(checks) == ["UnrequestedGPUs"] and "--image" in checks["UnrequestedGPUs"]
-    cluster.sets_void = True
-    assert cluster.selftest() == (0, {})
+@pytest.mark.parametrize("policy, step", [("rejects_variable", "--image"), ("sets_void", "shikiri.dev/selftest")])
+def test_admission_alone_does_not_pass_for_the_toolkit(cluster, policy, step):
+    setattr(cluster, policy, True)
+    checks = cluster.selftest()[1]
+    assert list(checks) == ["UnrequestedGPUs"] and checks["UnrequestedGPUs"].startswith("skipped") and step in checks["UnrequestedGPUs"]
 
 
 @pytest.mark.parametrize("smi, failed", [(None, []), (H100.format(0), ["UnrequestedGPUs"])])
 def test_an_image_with_the_variable_tests_the_toolkit_behind_admission(cluster, smi, failed):
     cluster.rejects_variable, cluster.smi["unrequested"] = True, smi
-    cluster.logs = lambda *args: "#all\n" + Cluster.logs(cluster, *args)
+    cluster.image_has_variable = True
     assert list(cluster.selftest("--image", "cuda")[1]) == failed
 
 

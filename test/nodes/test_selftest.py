@@ -14,6 +14,7 @@ from pods import Pod
 from release import NAMESPACE, ctl
 
 IMAGE = "lab.invalid/smi:1"
+OPEN_IMAGE = "lab.invalid/smi-open:1"  # It shows a GPU for `all` too, as the toolkit does with NVIDIA's defaults.
 # The lab has no container toolkit. This lists the devices that the device plugin names, and none for `all`.
 NVIDIA_SMI = """#!/bin/sh
 for uuid in $(echo "$NVIDIA_VISIBLE_DEVICES" | tr , ' '); do
@@ -26,18 +27,24 @@ done
 
 
 @pytest.fixture(scope="module", autouse=True)
-def image(gpu_nodes):
+def images(gpu_nodes):
+    import_image(gpu_nodes, IMAGE, NVIDIA_SMI)
+    import_image(gpu_nodes, OPEN_IMAGE, NVIDIA_SMI.replace("| tr , ' '", "| tr , ' ' | sed s/^all/GPU-0/"))
+
+
+def import_image(gpu_nodes, name, nvidia_smi):
     """The shell image with that nvidia-smi."""
-    layout, script, archive = STATE / "smi", STATE / "nvidia-smi", STATE / "smi.tar"
+    repository = name.partition(":")[0]
+    layout, script, archive = STATE / repository.partition("/")[2], STATE / "nvidia-smi", STATE / "smi.tar"
     layout.mkdir()
-    script.write_text(NVIDIA_SMI)
+    script.write_text(nvidia_smi)
     script.chmod(0o755)
     run("tar", "-C", layout, "-xf", CACHE / "oci/lab.invalid/shell.tar", "--no-same-owner")
     run("tar", "-C", STATE, "-cf", archive, "--transform", "s,^,bin/,", script.name)
     run("umoci", "raw", "add-layer", "--image", f"{layout}:1", archive)
     run("tar", "-C", layout, "-cf", archive, "oci-layout", "index.json", "blobs")
     for node in gpu_nodes:
-        run(*node.command("ctr", "-n", "k8s.io", "images", "import", "--base-name", IMAGE.partition(":")[0], archive))
+        run(*node.command("ctr", "-n", "k8s.io", "images", "import", "--base-name", repository, archive))
 
 
 def leftovers():
@@ -64,6 +71,12 @@ def await_untainted(node):
 def test_whole_gpus(shikiri, node):
     await_untainted(node)
     assert selftest() == (0, {})
+
+
+def test_an_open_toolkit_fails_although_admission_hides_gpus(shikiri, node):
+    await_untainted(node)
+    status, checks = selftest("--node", node.name, "--image", OPEN_IMAGE)
+    assert status == 1 and list(checks) == ["UnrequestedGPUs"] and "bypasses quota and isolation" in checks["UnrequestedGPUs"]
 
 
 def test_one_free_gpu_beside_a_tenant(shikiri, node, tmp_path):
@@ -148,9 +161,8 @@ def test_dra(shikiri, spare):
 
 
 def test_quota_gate_and_bypass(uninstalled, node):
-    settings = ("quotaGate=true", "admission.hideUnrequestedGPUs=true")
-    uninstalled.install(*settings)
+    uninstalled.install("quotaGate=true")
     assert selftest("--node", node.name) == (0, {})
-    uninstalled.upgrade(*settings, "bypass=true")
+    uninstalled.upgrade("quotaGate=true", "bypass=true")
     assert [finding["id"] for finding in uninstalled.findings()] == ["DaemonOff"]
     assert "the chart's bypass is on" in ctl("selftest", check=False)
