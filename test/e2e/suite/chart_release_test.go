@@ -107,11 +107,20 @@ func (r *helmRelease) deploy(verb string, flags ...string) string {
 		"--set", "image.repository=registry.example.com/shikiri", "--set", "tenants.research.namespaces={research}"}, flags...)...)
 }
 
+// refusal is what Helm prints for an installation or an upgrade that must fail.
+func (r *helmRelease) refusal(verb string, flags ...string) string {
+	r.t.Helper()
+	out, err := exec.Command(r.helmPath, append([]string{"--kubeconfig", r.Folder + "/kubeconfig", "-n", "shikiri-system",
+		verb, "shikiri", inSource("deploy/chart"), "--set=image.repository=shikiri"}, flags...)...).CombinedOutput()
+	if err == nil {
+		r.t.Fatalf("helm %s %v succeeded", verb, flags)
+	}
+	return string(out)
+}
+
 func (r *helmRelease) expectRefusal(message string, flags ...string) {
 	r.t.Helper()
-	out, _ := exec.Command(r.helmPath, append([]string{"--kubeconfig", r.Folder + "/kubeconfig", "-n", "shikiri-system",
-		"upgrade", "shikiri", inSource("deploy/chart"), "--set=image.repository=shikiri"}, flags...)...).CombinedOutput()
-	expectText(r.t, string(out), message)
+	expectText(r.t, r.refusal("upgrade", flags...), message)
 }
 
 func (r *helmRelease) readObjects(pattern string) (objects []object) {

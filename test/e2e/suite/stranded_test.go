@@ -1,0 +1,142 @@
+package suite
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"shikiri.dev/e2e/gpu"
+)
+
+// byLabel are the admission values that 0.2.8 had by default.
+const byLabel = "--set=admission.guardAllNamespaces=false,admission.hideUnrequestedGPUs=false"
+
+// A workload has a namespace of its name. It is a pod, or a CronJob that has no pod at the moment.
+type strandable struct {
+	pod        object
+	phase      string
+	label      string
+	isCronJob  bool
+	isBound    bool
+	isStranded bool
+}
+
+func strandables() map[string]strandable {
+	one := limits(gpu.Card, 1)
+	other := func() object { return podWith(one, object{"schedulerName": defaultScheduler}) }
+	probe := object{"tcpSocket": object{"port": 1}, "terminationGracePeriodSeconds": 3601}
+	claim := []object{{"name": "a", "resourceClaimName": "a"}}
+	return map[string]strandable{
+		"default-scheduler": {pod: other(), isBound: true, isStranded: true},
+		"slice":             {pod: podWith(limits(gpu.Slice("1g.10gb"), 1), object{"schedulerName": "mine"}), isStranded: true},
+		"claim":             {pod: podWith(nil, object{"schedulerName": "mine", "resourceClaims": claim}), isStranded: true},
+		"node-name":         {pod: podWith(one, object{"nodeName": "gpu"}), isStranded: true},
+		"long-grace":        {pod: podWith(one, object{"terminationGracePeriodSeconds": 3601}), isStranded: true},
+		"long-probe":        {pod: podWith(nil, object{"containers": []object{container("a", one, "livenessProbe", probe)}}), isStranded: true},
+		"no-grace": {pod: podWith(nil, object{"terminationGracePeriodSeconds": 0,
+			"containers": []object{container("a", one), container("b", nil)}}), isStranded: true},
+		"nightly": {pod: other(), isCronJob: true, isStranded: true},
+
+		"waits":          {pod: podWith(one, nil)},
+		"runs":           {pod: podWith(one, object{"terminationGracePeriodSeconds": 3600}), isBound: true},
+		"stops-at-once":  {pod: podWith(one, object{"terminationGracePeriodSeconds": 0})},
+		"nightly-ours":   {pod: podWith(one, nil), isCronJob: true},
+		"finished":       {pod: other(), phase: "Succeeded"},
+		"no-gpus":        {pod: podWith(limits(gpu.Card, 0), object{"schedulerName": "mine", "terminationGracePeriodSeconds": 86400})},
+		"already":        {pod: other(), label: "true"},
+		"exempt":         {pod: other(), label: "false"},
+		"gpu-operator":   {pod: other()},
+		"static":         {pod: ownedBy("v1", "Node", other())},
+		"void":           {pod: podSetting("void")},
+		"device-plugin":  {pod: ownedBy("apps/v1", "DaemonSet", podSetting("all"))},
+		"validator":      {pod: ownedBy("nvidia.com/v1", "ClusterPolicy", podSetting("all"))},
+		"management":     {pod: annotated("nvidia.cdi.k8s.io/pod", "management.nvidia.com/gpu=all")},
+		"exempt-all":     {pod: podSetting("all"), label: "false"},
+		"finished-all":   {pod: podSetting("all"), phase: "Failed"},
+		"sets-all":       {pod: podSetting("all"), label: "true", isStranded: true},
+		"sets-nightly":   {pod: podSetting("0"), isCronJob: true, isStranded: true},
+		"sets-annotated": {pod: annotated("nvidia.cdi.k8s.io/pod", "nvidia.com/gpu=0"), isStranded: true},
+	}
+}
+
+func (r *helmRelease) createWorkload(namespace string, w strandable) {
+	noError(r.t, r.Admin.Create("/api/v1/namespaces", object{"metadata": object{"name": namespace}}, nil))
+	if w.label != "" {
+		r.kubectl("label", "namespace", namespace, "shikiri.dev/guarded="+w.label)
+	}
+	pods := "/api/v1/namespaces/" + namespace + "/pods"
+	if w.isCronJob {
+		w.pod["spec"].(object)["restartPolicy"] = "Never"
+		noError(r.t, r.Admin.Create("/apis/batch/v1/namespaces/"+namespace+"/cronjobs", object{"metadata": object{"name": "door"},
+			"spec": object{"schedule": "0 0 * * *", "jobTemplate": object{"spec": object{"template": object{"spec": w.pod["spec"]}}}}}, nil))
+		return
+	}
+	noError(r.t, r.Admin.Create(pods, w.pod, nil))
+	if w.phase != "" {
+		noError(r.t, r.Admin.MergeStatus(pods+"/door", object{"status": object{"phase": w.phase}}))
+	}
+	if w.isBound {
+		noError(r.t, r.Admin.Create(pods+"/door/binding", object{"metadata": object{"name": "door"}, "target": object{"name": "gpu"}}, nil))
+	}
+}
+
+func TestTheChartStrandsNoWorkload(t *testing.T) {
+	r := newHelmRelease(t)
+	for namespace, w := range strandables() {
+		r.createWorkload(namespace, w)
+	}
+	expectNamed := func(printed string) {
+		t.Helper()
+		for namespace, w := range strandables() {
+			if strings.Contains(printed, " "+namespace+"/") != w.isStranded {
+				t.Errorf("%s is stranded: %v, but Helm says: %s", namespace, w.isStranded, printed)
+			}
+		}
+	}
+	expectNamed(r.refusal("install", "--create-namespace"))
+	if r.Admin.Get("/api/v1/namespaces/shikiri-system", nil) == nil {
+		t.Error("the refused installation created its namespace")
+	}
+
+	r.deploy("install", "--create-namespace", byLabel)
+	r.deploy("upgrade", "--reuse-values")
+	printed := r.refusal("upgrade", "--set=checkValues=false")
+	expectNamed(printed)
+	expectText(t, r.helm("status", "shikiri"), "REVISION: 2")
+	if printed := r.refusal("upgrade", "--set=admission.guardAllNamespaces=false"); !strings.Contains(printed, "rejected: sets-all/door. ") ||
+		strings.Contains(printed, "kubectl label") {
+		t.Errorf("by label, only the labelled namespace counts: %s", printed)
+	}
+
+	// The printed steps lead to an upgrade that succeeds.
+	_, command, _ := strings.Cut(printed, "  kubectl ")
+	command, _, _ = strings.Cut(command, "\n")
+	r.kubectl(strings.Fields(command)...)
+	r.deploy("upgrade", "--set=admission.hideUnrequestedGPUs=false")
+	r.deploy("upgrade", "--set=admission.action=Warn")
+	expectText(t, r.refusal("upgrade"), "sets-nightly/CronJob door")
+	for _, namespace := range []string{"sets-all", "sets-nightly", "sets-annotated"} {
+		r.kubectl("-n", namespace, "delete", "pod,cronjob", "door", "--ignore-not-found", "--now")
+	}
+	r.deploy("upgrade")
+
+	// Once the defaults apply, no pod stops an upgrade.
+	r.kubectl("label", "namespace", "node-name", "exempt-all", "shikiri.dev/guarded-")
+	r.deploy("upgrade")
+}
+
+// The default scheduler's pods stay where they are, but their claims would be rejected.
+func TestTheChartStrandsNoWorkloadOfTheDefaultScheduler(t *testing.T) {
+	r := newHelmRelease(t)
+	r.createWorkload("plain", strandables()["default-scheduler"])
+	r.createWorkload("class", strandable{pod: podWith(limits(implicit+"gpu.nvidia.com", 1), object{"schedulerName": defaultScheduler})})
+	for i := range 12 {
+		noError(t, r.Admin.Create(researchPods, merged(podSetting("all"), object{"metadata": object{"name": fmt.Sprint("p", i)}}), nil))
+	}
+	printed := r.refusal("install", "--set=topology=default,service.clusterIP=10.0.0.77")
+	expectText(t, printed, "kubectl label namespace class shikiri.dev/guarded=false")
+	expectText(t, printed, "research/p7 and 2 more")
+	for _, values := range []string{"topology=advise", "admission.action=Warn,admission.setSchedulerName=false"} {
+		r.deploy("install", "--dry-run=server", "--set="+values)
+	}
+}
