@@ -30,6 +30,7 @@ type Spec struct {
 	Failpoint  string   // "<point>[:<n>]": dies at the n-th passing of that point
 	Ledger     string   // empty: a file in Folder
 	Env        []string
+	Token      string // Requests to the admin API carry it, for --auth kube.
 }
 
 // Daemon is one shikirid, running or not.
@@ -181,6 +182,9 @@ func (d *Daemon) ask(method, path, body string, into any) error {
 		return err
 	}
 	request.Header.Set("Content-Type", "application/yaml")
+	if d.Token != "" {
+		request.Header.Set("Authorization", "Bearer "+d.Token)
+	}
 	response, err := http.DefaultClient.Do(request)
 	if err != nil {
 		return err

@@ -23,6 +23,8 @@ var plurals = map[string]struct {
 	"MutatingAdmissionPolicyBinding":   {"mutatingadmissionpolicybindings", false},
 	"ValidatingAdmissionPolicy":        {"validatingadmissionpolicies", false},
 	"ValidatingAdmissionPolicyBinding": {"validatingadmissionpolicybindings", false},
+	"CustomResourceDefinition":         {"customresourcedefinitions", false},
+	"Tenant":                           {"tenants", false},
 }
 
 // PathOf is where an object lives in the API.
