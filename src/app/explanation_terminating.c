@@ -32,12 +32,13 @@ void inquiry_tell_terminating(const struct inquiry *q, struct shk_explanation *o
 		return;
 	out->terminating = reason;
 	out->deadline_s = q->alloc->deletion_due_s;
-	if (stuck)
+	if (stuck) {
 		out->headline =
 		    shk_arena_printf(q->arena, "%s. %s", stuck, shk_end_reason_text(reason));
-	else
-		out->headline = shk_arena_printf(
-		    q->arena, "The pod is terminating on %s. %s. Its grace period ends at %s",
-		    q->alloc->node, shk_end_reason_text(reason),
-		    shk_time_print(out->deadline_s, deadline, sizeof deadline));
+		return;
+	}
+	out->headline = shk_arena_printf(
+	    q->arena, "The pod is terminating on %s. %s. Its grace period ends at %s",
+	    q->alloc->node, shk_end_reason_text(reason),
+	    shk_time_print(out->deadline_s, deadline, sizeof deadline));
 }
