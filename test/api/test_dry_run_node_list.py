@@ -36,6 +36,14 @@ def test_the_selected_model_comes_first_and_gives_the_reason(make_daemon):
     assert A100 != H100 and (pod["code"], pod["nodes"][0]["name"]) == ("CardsBusy", "z")
 
 
+def test_whole_gpus_come_before_slices_and_replicas_of_their_name(make_daemon):
+    daemon = make_daemon([shapes.time_sliced("a"), shapes.single("b"), shapes.disguised("c"), shapes.cards("d"),
+                          running("full", {GPU: 8}, "d")])
+    pod, = plan(daemon, shapes.pod("web", {GPU: 2}))["pods"]
+    assert [(node["name"], node["code"]) for node in pod["nodes"]] == [
+        ("d", "CardsBusy"), ("b", "NotWholeGpus"), ("c", "SharedDisguised"), ("a", "ResourceNotOffered")]
+
+
 def test_a_list_that_is_cut_gives_no_exact_count(make_daemon, tmp_path):
     pod = shapes.pod("web", {GPU: 1})
     assert "50 or more nodes fit" in dry_run(make_daemon(WHOLE), tmp_path, pod)
