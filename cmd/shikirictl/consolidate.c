@@ -7,6 +7,7 @@
 #include "shikiri/core/fit.h"
 #include "shikiri/core/request.h"
 #include "shikiri/core/trust.h"
+#include "shikiri/core/whole_gpus.h"
 
 struct workload {
 	const struct shk_pod *pod;
@@ -138,6 +139,7 @@ static struct bin *find_target(const struct packer *packer, const struct bin *fr
 
 		if (bin != from && !bin->is_freed &&
 		    has_gpus_for(bin->node, workload->resident, from->node->base) &&
+		    !shk_node_lacks_whole_gpus(bin->node->base, workload->replacement) &&
 		    shk_fit_check(workload->replacement, bin->node, NULL) == SHK_FITS)
 			return bin;
 	}

@@ -287,6 +287,12 @@ def test_packing_moves_no_pod_away_from_its_volume(zone, expected):
                  owned(running("n1", count=2), "Node"), *storage.bound("data", zone, mover["metadata"]["namespace"])) == expected
 
 
+@pytest.mark.parametrize("selector, moves", [({}, False), ({N + "gpu.slices.gi": "1"}, True)])
+def test_packing_moves_several_slices_only_if_the_pod_selects_them(selector, moves):
+    pods = [running(node, count=2, nodeSelector=selector) for node in "mn"]
+    assert bool(freed(shapes.single("m"), shapes.single("n"), *pods)) == moves
+
+
 def test_a_failed_drain_takes_no_capacity():
     assert freed(*map(shapes.cards, ["n0", "n1", "n2"]), running("n0", count=2), running("n1", count=4),
                  owned(running("n0", requests={"cpu": 64}), "Node"),
