@@ -183,6 +183,15 @@ def test_an_expired_grant_goes_within_a_minute(site, quiet):
     expect(page.get_by_text("40 at most")).to_be_visible()
 
 
+def test_a_month_is_asked_for_again_when_it_is_over(site, later):
+    later.page.clock.set_fixed_time("2026-11-30T23:57:00Z")
+    page = later.show(site.admin.url, "history?of=2026-11")
+    expect(page.get_by_text("No GPU usage in this period.")).to_be_visible()
+    page.clock.set_fixed_time("2026-12-01T00:01:00Z")
+    with page.expect_request(re.compile("to=2026-12-01T00:00:00Z&by=tenant$"), timeout=30_000):
+        page.clock.run_for(15_000)
+
+
 @pytest.mark.parametrize("view", ["now", "cards", "tenants/vision"])
 def test_an_idle_page_asks_little(example, quiet, view):
     page = quiet.show(example.admin.url, view)
