@@ -74,8 +74,35 @@ static bool shows_gpus(const struct shk_node_base *base)
 	       shk_str_equals(shk_labels_get(labels, "nvidia.com/gpu.present"), "true");
 }
 
-/* A fault replaces the fence that it has left behind. */
-static void put_closures(const struct shk_node_base *base, struct shk_json *json)
+struct unusable {
+	int64_t unhealthy;
+	int64_t unknown;
+};
+
+/* These are the device plugin's devices. They say nothing while the node is closed otherwise. */
+static struct unusable count_unusable(const struct shk_node_base *base)
+{
+	struct unusable n = {0};
+
+	if (!shk_node_in_service(base) && !shk_str_equals(shk_node_state(base), "DevicesGone"))
+		return n;
+	for (size_t i = 0; i < base->n_pools; i++) {
+		const struct shk_pool *pool = &base->pools[i];
+
+		if (pool->devices)
+			continue;
+		if (!pool->is_dropped && pool->capacity > pool->allocatable)
+			n.unhealthy =
+			    shk_add_saturated(n.unhealthy, pool->capacity - pool->allocatable);
+		if (!shk_pool_unit_weight(pool).known)
+			n.unknown = shk_add_saturated(n.unknown, pool->allocatable);
+	}
+	return n;
+}
+
+/* A fault replaces the fence that it has left behind, and unusable devices replace DevicesGone. */
+static void put_closures(const struct shk_node_base *base, struct unusable unusable,
+			 struct shk_json *json)
 {
 	const char *state = shk_node_state(base);
 	const char *fault = shk_node_fault(base);
@@ -86,6 +113,9 @@ static void put_closures(const struct shk_node_base *base, struct shk_json *json
 
 	if (fault && !shk_str_equals(fault, "NodeInconsistent"))
 		closure = fault;
+	if (shk_str_equals(closure, "DevicesGone") &&
+	    (unusable.unhealthy > 0 || unusable.unknown > 0))
+		closure = "";
 	put_if(shk_node_is_down(base->facts), "NotReady", json);
 	put_if(*closure != '\0', closure, json);
 	put_if(base->facts->unschedulable, "Cordoned", json);
@@ -93,29 +123,6 @@ static void put_closures(const struct shk_node_base *base, struct shk_json *json
 	/* Labels and resources differ during every change. */
 	if (base->contradiction && !is_changing)
 		put_problem("NodeInconsistent", base->contradiction, 0, json);
-}
-
-/* These are the device plugin's devices. They say nothing while the node is closed otherwise. */
-static void put_unusable_devices(const struct shk_node_base *base, struct shk_json *json)
-{
-	int64_t unhealthy = 0;
-	int64_t unknown = 0;
-
-	if (!shk_node_in_service(base) && !shk_str_equals(shk_node_state(base), "DevicesGone"))
-		return;
-	for (size_t i = 0; i < base->n_pools; i++) {
-		const struct shk_pool *pool = &base->pools[i];
-
-		if (pool->devices)
-			continue;
-		if (!pool->is_dropped && pool->capacity > pool->allocatable)
-			unhealthy =
-			    shk_add_saturated(unhealthy, pool->capacity - pool->allocatable);
-		if (!shk_pool_unit_weight(pool).known)
-			unknown = shk_add_saturated(unknown, pool->allocatable);
-	}
-	put_count(unhealthy, "DevicesUnhealthy", json);
-	put_count(unknown, "ProfileUnknown", json);
 }
 
 static void put_closed_pools(const struct shk_node *node, struct shk_json *json)
@@ -145,12 +152,14 @@ static int64_t count_stale(const struct shk_node *node)
 void put_node_problems(const struct shk_node *node, struct shk_json *json)
 {
 	const struct shk_node_base *base = node->base;
+	const struct unusable unusable = count_unusable(base);
 
 	shk_json_array(json, "problems");
 	if (shows_gpus(base))
-		put_closures(base, json);
+		put_closures(base, unusable, json);
 	put_if(base->gpu_faults && base->fence != SHK_REASON_GPU_UNHEALTHY, "GpuFault", json);
-	put_unusable_devices(base, json);
+	put_count(unusable.unhealthy, "DevicesUnhealthy", json);
+	put_count(unusable.unknown, "ProfileUnknown", json);
 	put_closed_pools(node, json);
 	put_if(base->rejecting != NULL, "KubeletRejected", json);
 	put_count(count_stale(node), "StaleAllocations", json);

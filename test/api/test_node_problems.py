@@ -10,7 +10,7 @@ from town import running
 EXPECTED = {
     "mig": ["MigFailed"], "mig-drained": ["MigFailed", "Cordoned"], "stalled": ["MigManagerStalled"],
     "driver": ["DriverUpgradeFailed", "Cordoned"], "surplus": ["NodeInconsistent"],
-    "unhealthy": ["DevicesGone", "DevicesUnhealthy"], "zero": ["DevicesGone"], "absent": ["DevicesGone"],
+    "unhealthy": ["DevicesUnhealthy"], "zero": ["DevicesGone"], "absent": ["DevicesGone"],
     "cloud": ["DevicesGone"], "no-slice": ["DevicesGone"], "cordoned": ["Cordoned"], "booting": ["NotReady"],
     "leaving": ["NodeTainted"], "pending": ["MigReconfiguring"], "rebooting": ["NotReady", "MigReconfiguring"],
     "upgrading": ["DriverUpgrading"], "only-present": ["DevicesGone"], "open": [], "queued": [], "cpu": [],
