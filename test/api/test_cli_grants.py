@@ -84,11 +84,11 @@ def test_no_grant_is_lowered_or_shortened(make_daemon, first, second):
 
 @pytest.mark.parametrize("name", ["launch", "vision-gpuequivalents-for-the-spring-paper"])
 def test_a_grant_from_a_file_is_never_changed(make_daemon, name):
-    site = Site(make_daemon, grant(name, 2041, guaranteed="2"))
+    site = Site(make_daemon, grant(name, 2041, guaranteed="2", ceiling="0"))
     before = site.grants()
     longer, as_long = site.follow(["--guaranteed 8 2042", "--guaranteed 8 2041"])
     assert longer.status == 4 and f"edit grant {name}" in longer.err
-    assert as_long.status == 0 and site.limits() == (8, 12) and site.grants()[name] == before[name]
+    assert as_long.status == 0 and site.limits() == (8, 10) and site.grants()[name] == before[name]
 
 
 def test_other_grants_do_not_count(make_daemon):
