@@ -126,6 +126,13 @@ class Place:
                    for container in spec["containers"] + spec.get("initContainers", [])
                    for name, amount in container.get("resources", {}).get("limits", {}).items())
 
+    def frees_other_device(self, away: set[str]) -> bool:
+        """One of these pods has an extended resource that is no GPU, and that the pod asks for. The model does not count those."""
+        def names(pod: dict) -> set[str]:
+            return {name for container in pod["spec"]["containers"] for name in container.get("resources", {}).get("limits", {})
+                    if "/" in name and not self.world.policy.manages(name)}
+        return any(names(pod) & names(self.pod) for pod in self.world.items["Pod"] if pod["metadata"]["uid"] in away)
+
     def works(self, away: set[str]) -> bool:
         return self.frees_enough(away) and self.passes(away) and not self.lacks_other_device()
 
@@ -266,7 +273,7 @@ class Place:
             return "more than a borrower needs for itself"
         if not self.works(got):
             return "the pod doesn't get its place by this"
-        if any(self.works(got - group) for group in self.together(got)):
+        if any(self.works(got - group) and not self.frees_other_device(group) for group in self.together(got)):
             return "somebody who needn't go"
         return "somebody more important than needed" if own and not self.has_equals() else ""
 
