@@ -135,6 +135,15 @@ static bool sets_visible_devices(const json_t *container)
 	return false;
 }
 
+bool gpu_hint_has_variable(const json_t *containers)
+{
+	for (size_t i = 0; i < json_array_size(containers); i++) {
+		if (sets_visible_devices(json_array_get(containers, i)))
+			return true;
+	}
+	return false;
+}
+
 static bool mounts_device_file(const json_t *pod)
 {
 	const json_t *volumes = json_object_get(json_object_get(pod, "spec"), "volumes");
@@ -161,10 +170,8 @@ struct shk_gpu_hint gpu_hint_of_pod(const json_t *pod, struct shk_arena *arena)
 	hint.is_weak = !hint.where;
 	if (!hint.where)
 		hint.where = find_key(metadata, "annotations", names_some_gpu, arena);
-	for (size_t i = 0; !hint.where && i < json_array_size(containers); i++) {
-		if (sets_visible_devices(json_array_get(containers, i)))
-			hint.where = "env NVIDIA_VISIBLE_DEVICES";
-	}
+	if (!hint.where && gpu_hint_has_variable(containers))
+		hint.where = "env NVIDIA_VISIBLE_DEVICES";
 	if (!hint.where && mounts_device_file(pod))
 		hint.where = "hostPath /dev/nvidia*";
 	if (hint.where)

@@ -9,6 +9,8 @@
 /* What gpu_hint_of_pod reads. */
 extern const struct shape gpu_hint_pod_shape;
 
+/* Returns whether one of the containers asks for GPUs with NVIDIA_VISIBLE_DEVICES. */
+bool gpu_hint_has_variable(const json_t *containers);
 /* The strongest hint, in arena. Its where is NULL if there is none. */
 struct shk_gpu_hint gpu_hint_of_pod(const json_t *pod, struct shk_arena *arena);
 /* The same for a limit on GPUs in an object of any kind. */
