@@ -2,6 +2,7 @@ package suite
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
@@ -26,6 +27,11 @@ func strandables() map[string]strandable {
 	other := func() object { return podWith(one, object{"schedulerName": defaultScheduler}) }
 	probe := object{"tcpSocket": object{"port": 1}, "terminationGracePeriodSeconds": 3601}
 	claim := []object{{"name": "a", "resourceClaimName": "a"}}
+	noGrace := func(list string, entry object) object {
+		return podWith(one, object{"terminationGracePeriodSeconds": 0, list: []object{entry}})
+	}
+	hook := object{"postStart": object{"exec": object{"command": []string{"true"}}}}
+	slowProbe := object{"tcpSocket": object{"port": 1}, "terminationGracePeriodSeconds": 31}
 	return map[string]strandable{
 		"default-scheduler": {pod: other(), isBound: true, isStranded: true},
 		"slice":             {pod: podWith(limits(gpu.Slice("1g.10gb"), 1), object{"schedulerName": "mine"}), isStranded: true},
@@ -35,27 +41,34 @@ func strandables() map[string]strandable {
 		"long-probe":        {pod: podWith(nil, object{"containers": []object{container("a", one, "livenessProbe", probe)}}), isStranded: true},
 		"no-grace": {pod: podWith(nil, object{"terminationGracePeriodSeconds": 0,
 			"containers": []object{container("a", one), container("b", nil)}}), isStranded: true},
-		"nightly": {pod: other(), isCronJob: true, isStranded: true},
+		"nightly":          {pod: other(), isCronJob: true, isStranded: true},
+		"nightly-node":     {pod: podWith(one, object{"nodeName": "gpu"}), isCronJob: true, isStranded: true},
+		"no-grace-hook":    {pod: noGrace("containers", container("a", one, "lifecycle", hook)), isStranded: true},
+		"no-grace-probe":   {pod: noGrace("containers", container("a", one, "livenessProbe", slowProbe)), isStranded: true},
+		"no-grace-sidecar": {pod: noGrace("initContainers", container("a", nil, "restartPolicy", "Always")), isStranded: true},
+		"init":             {pod: podWith(nil, object{"schedulerName": "mine", "initContainers": []object{container("a", one)}}), isStranded: true},
 
-		"waits":          {pod: podWith(one, nil)},
-		"runs":           {pod: podWith(one, object{"terminationGracePeriodSeconds": 3600}), isBound: true},
-		"stops-at-once":  {pod: podWith(one, object{"terminationGracePeriodSeconds": 0})},
-		"nightly-ours":   {pod: podWith(one, nil), isCronJob: true},
-		"finished":       {pod: other(), phase: "Succeeded"},
-		"no-gpus":        {pod: podWith(limits(gpu.Card, 0), object{"schedulerName": "mine", "terminationGracePeriodSeconds": 86400})},
-		"already":        {pod: other(), label: "true"},
-		"exempt":         {pod: other(), label: "false"},
-		"gpu-operator":   {pod: other()},
-		"static":         {pod: ownedBy("v1", "Node", other())},
-		"void":           {pod: podSetting("void")},
-		"device-plugin":  {pod: ownedBy("apps/v1", "DaemonSet", podSetting("all"))},
-		"validator":      {pod: ownedBy("nvidia.com/v1", "ClusterPolicy", podSetting("all"))},
-		"management":     {pod: annotated("nvidia.cdi.k8s.io/pod", "management.nvidia.com/gpu=all")},
-		"exempt-all":     {pod: podSetting("all"), label: "false"},
-		"finished-all":   {pod: podSetting("all"), phase: "Failed"},
-		"sets-all":       {pod: podSetting("all"), label: "true", isStranded: true},
-		"sets-nightly":   {pod: podSetting("0"), isCronJob: true, isStranded: true},
-		"sets-annotated": {pod: annotated("nvidia.cdi.k8s.io/pod", "nvidia.com/gpu=0"), isStranded: true},
+		"waits":                  {pod: podWith(one, nil)},
+		"runs":                   {pod: podWith(one, object{"terminationGracePeriodSeconds": 3600}), isBound: true},
+		"stops-at-once":          {pod: podWith(one, object{"terminationGracePeriodSeconds": 0})},
+		"no-grace-init":          {pod: noGrace("initContainers", container("a", nil))},
+		"nightly-ours":           {pod: podWith(one, nil), isCronJob: true},
+		"finished":               {pod: other(), phase: "Succeeded"},
+		"no-gpus":                {pod: podWith(limits(gpu.Card, 0), object{"schedulerName": "mine", "terminationGracePeriodSeconds": 86400})},
+		"already":                {pod: other(), label: "true"},
+		"exempt":                 {pod: other(), label: "false"},
+		"gpu-operator":           {pod: other()},
+		"static":                 {pod: ownedBy("v1", "Node", other())},
+		"void":                   {pod: podSetting("void")},
+		"device-plugin":          {pod: ownedBy("apps/v1", "DaemonSet", podSetting("all"))},
+		"validator":              {pod: ownedBy("nvidia.com/v1", "ClusterPolicy", podSetting("all"))},
+		"management":             {pod: annotated("nvidia.cdi.k8s.io/pod", "management.nvidia.com/gpu=all")},
+		"exempt-all":             {pod: podSetting("all"), label: "false"},
+		"finished-all":           {pod: podSetting("all"), phase: "Failed"},
+		"sets-all":               {pod: podSetting("all"), label: "true", isStranded: true},
+		"sets-nightly":           {pod: podSetting("0"), isCronJob: true, isStranded: true},
+		"sets-nightly-annotated": {pod: annotated("nvidia.cdi.k8s.io/pod", "nvidia.com/gpu=0"), isCronJob: true, isStranded: true},
+		"sets-annotated":         {pod: annotated("nvidia.cdi.k8s.io/pod", "nvidia.com/gpu=0"), isStranded: true},
 	}
 }
 
@@ -68,7 +81,7 @@ func (r *helmRelease) createWorkload(namespace string, w strandable) {
 	if w.isCronJob {
 		w.pod["spec"].(object)["restartPolicy"] = "Never"
 		noError(r.t, r.Admin.Create("/apis/batch/v1/namespaces/"+namespace+"/cronjobs", object{"metadata": object{"name": "door"},
-			"spec": object{"schedule": "0 0 * * *", "jobTemplate": object{"spec": object{"template": object{"spec": w.pod["spec"]}}}}}, nil))
+			"spec": object{"schedule": "0 0 * * *", "jobTemplate": object{"spec": object{"template": w.pod}}}}, nil))
 		return
 	}
 	noError(r.t, r.Admin.Create(pods, w.pod, nil))
@@ -80,6 +93,13 @@ func (r *helmRelease) createWorkload(namespace string, w strandable) {
 	}
 }
 
+// printedCommand returns the arguments of the kubectl command in a refusal.
+func printedCommand(printed string) []string {
+	_, command, _ := strings.Cut(printed, "  kubectl ")
+	command, _, _ = strings.Cut(command, "\n")
+	return strings.Fields(command)
+}
+
 func TestTheChartStrandsNoWorkload(t *testing.T) {
 	r := newHelmRelease(t)
 	for namespace, w := range strandables() {
@@ -88,7 +108,7 @@ func TestTheChartStrandsNoWorkload(t *testing.T) {
 	expectNamed := func(printed string) {
 		t.Helper()
 		for namespace, w := range strandables() {
-			if strings.Contains(printed, " "+namespace+"/") != w.isStranded {
+			if (strings.Contains(printed, " "+namespace+"/") || slices.Contains(printedCommand(printed), namespace)) != w.isStranded {
 				t.Errorf("%s is stranded: %v, but Helm says: %s", namespace, w.isStranded, printed)
 			}
 		}
@@ -109,13 +129,11 @@ func TestTheChartStrandsNoWorkload(t *testing.T) {
 	}
 
 	// The printed steps lead to an upgrade that succeeds.
-	_, command, _ := strings.Cut(printed, "  kubectl ")
-	command, _, _ = strings.Cut(command, "\n")
-	r.kubectl(strings.Fields(command)...)
+	r.kubectl(printedCommand(printed)...)
 	r.deploy("upgrade", "--set=admission.hideUnrequestedGPUs=false")
 	r.deploy("upgrade", "--set=admission.action=Warn")
 	expectText(t, r.refusal("upgrade"), "sets-nightly/CronJob door")
-	for _, namespace := range []string{"sets-all", "sets-nightly", "sets-annotated"} {
+	for _, namespace := range []string{"sets-all", "sets-nightly", "sets-nightly-annotated", "sets-annotated"} {
 		r.kubectl("-n", namespace, "delete", "pod,cronjob", "door", "--ignore-not-found", "--now")
 	}
 	r.deploy("upgrade")
