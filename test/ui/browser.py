@@ -114,6 +114,7 @@ class Window:
         """Forgets the page and all that it kept; returns its faults."""
         self.page.evaluate(FORGET)
         self.page.goto("about:blank")
+        self.page.unroute_all(behavior="ignoreErrors")  # A test that has failed may have left one.
         self.context.clear_cookies()
         faults, self.faults = self.faults, []
         return faults

@@ -8,7 +8,6 @@ import harness
 import shapes
 import sight
 from browser import DESK, PHONE, settle
-from clusters import told
 from shapes import N
 from test_try import give
 from test_widths import OVERFLOWING, WIDTHS
@@ -97,8 +96,7 @@ def test_an_open_node_lets_the_user_scroll_away(window, large):
 
 
 def test_a_second_node_stays_in_view(window, university):
-    first = max(told(university, "/nodes"), key=lambda node: sum(pool["used"] for pool in node["status"]["pools"]))
-    page = window(university, f"cards?node={first['metadata']['name']}", size=(DESK[0], 500))
+    page = window(university, "cards?find=l40s&node=gpu-l40s-01", size=(DESK[0], 500))
     page.evaluate("document.documentElement.style.overflowAnchor = 'none'")  # Not every browser anchors.
     second = page.locator(".node.open ~ .node h3 .plain").first
     name = second.inner_text()
