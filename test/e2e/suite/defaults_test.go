@@ -212,21 +212,28 @@ metadata: {name: own}
 spec: {policyName: own, validationActions: [Deny]}
 `
 
+const emergencyPage = "docs/operations/emergencies.md"
+
+// emergencyCommands defines the page's function upgrade. It does not wait, because no controller reports pods as ready.
+func emergencyCommands(p *terminal) string {
+	return strings.ReplaceAll(blockWith(p.t, p.section(emergencyPage, "Emergencies"), "upgrade()"), " --wait", "")
+}
+
 // admissionOff follows the emergency page, while a policy of the site rejects each pod that admission has changed.
 func (s readmeSite) admissionOff() {
-	const page = "docs/operations/emergencies.md"
 	plain, withGPU := podWith(nil, object{"schedulerName": defaultScheduler}), podWith(limits(gpu.Card, 1), object{"schedulerName": defaultScheduler})
 	s.kubectlWith(rejectsOurChanges, "create", "-f", "-")
 	s.await("the site's policy applies", func() bool { return admittedValue(s.Admin, "vision", podWith(nil, nil)) == "rejected" })
 	if value := admittedValue(s.Admin, "shikiri-system", plain); value != "unset" {
 		s.t.Errorf("a pod of the release is %s", value)
 	}
-	setUp := strings.ReplaceAll(blockWith(s.t, s.section(page, "Emergencies"), "upgrade()"), " --wait", "")
-	s.shell(setUp + blockWith(s.t, s.section(page, "Turn admission off"), "upgrade"))
+	setUp := emergencyCommands(s.terminal)
+	s.shell(setUp + blockWith(s.t, s.section(emergencyPage, "Turn admission off"), "upgrade"))
 	s.await("pods start again", func() bool {
 		return admittedValue(s.Admin, "vision", plain) == "unset" && admittedValue(s.Admin, "vision", withGPU) == "unset"
 	})
 	s.kubectlWith(rejectsOurChanges, "delete", "-f", "-")
+	s.await("a pod that sets the variable starts", func() bool { return s.Admin.Create(researchPods, podSetting("all"), nil) == nil })
 	s.shell(regexp.MustCompile(`(?m)^helm get values.*`).ReplaceAllString(setUp, "") + "upgrade")
 	s.awaitAdmission("other", "")
 }

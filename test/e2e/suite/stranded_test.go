@@ -132,7 +132,8 @@ func TestTheChartStrandsNoWorkload(t *testing.T) {
 	r.kubectl(printedCommand(printed)...)
 	r.deploy("upgrade", "--set=admission.hideUnrequestedGPUs=false")
 	r.deploy("upgrade", "--set=admission.action=Warn")
-	expectText(t, r.refusal("upgrade"), "sets-nightly/CronJob door")
+	expectText(t, r.refusal("upgrade"), "sets-nightly/door (a CronJob)")
+	r.deploy("upgrade", "--set=checkValues=false", "--dry-run=server") // as on the emergency page
 	for _, namespace := range []string{"sets-all", "sets-nightly", "sets-nightly-annotated", "sets-annotated"} {
 		r.kubectl("-n", namespace, "delete", "pod,cronjob", "door", "--ignore-not-found", "--now")
 	}
@@ -141,6 +142,19 @@ func TestTheChartStrandsNoWorkload(t *testing.T) {
 	// Once the defaults apply, no pod stops an upgrade.
 	r.kubectl("label", "namespace", "node-name", "exempt-all", "shikiri.dev/guarded-")
 	r.deploy("upgrade")
+}
+
+// An upgrade with --reuse-values keeps the defaults of 0.2.8, and so must the emergency page's commands.
+func TestAnEmergencyKeepsOlderDefaults(t *testing.T) {
+	p := newTerminal(t, newHelmRelease(t))
+	p.createWorkload("sets-all", strandables()["sets-all"])
+	p.shell(`cp -rL deploy/chart older && sed -i -E 's/^(  (guardAllNamespaces|hideUnrequestedGPUs):).*/\1 false/' older/values.yaml
+		helm install shikiri older -n shikiri-system --create-namespace --set image.repository=shikiri
+		helm upgrade shikiri deploy/chart -n shikiri-system --reuse-values`)
+	p.shell(emergencyCommands(p) + blockWith(t, p.section(emergencyPage, "Stop evictions"), "upgrade"))
+	if bindings := p.kubectl("get", "validatingadmissionpolicybindings", "-o=json"); strings.Contains(bindings, "NotIn") {
+		t.Errorf("the emergency changed admission: %s", bindings)
+	}
 }
 
 // The default scheduler's pods stay where they are, but their claims would be rejected.
