@@ -32,7 +32,7 @@ def holders():
         env = dict(field.split("=", 1) for field in fields if "=" in field)
         if "TRUST_DOMAIN" in env:
             found += [Holder(pid, env["NODE"], env["TRUST_DOMAIN"], env["HOSTNAME"], env["POD_UID"], uuid)
-                      for uuid in env.get("NVIDIA_VISIBLE_DEVICES", "").split(",") if uuid]
+                      for uuid in env.get("NVIDIA_VISIBLE_DEVICES", "").split(",") if uuid not in ("", "void")]
     return found
 
 
