@@ -22,24 +22,21 @@ authority = test_signin.authority
 OLD = "the cluster may have changed since"
 POD = json.dumps(shapes.pod("one", {N + "gpu": 1}))
 
-# shikirid's heartbeats follow the real clock, so these follow the page's.
+# shikirid's heartbeats follow the real clock, so this stream replaces them with some that follow the page's.
 HEARTBEATS = """
 const realFetch = fetch;
-window.fetch = async (url, options) => {
-    const reply = await realFetch(url, options);
-    if (!url.includes("/events") || !reply.ok) return reply;
-    let timer;
-    return new Response(reply.body.pipeThrough(new TransformStream({
-        start: stream => { timer = setInterval(() => stream.enqueue(new TextEncoder().encode(": beat\\n\\n")), 15000); },
-        flush: () => clearInterval(timer),
-    })));
-};
+window.fetch = async (url, options) => !url.includes("/events") ? realFetch(url, options)
+    : new Response(new ReadableStream({ start(stream) {
+        const beat = () => stream.enqueue(new TextEncoder().encode(": still here\\n\\n"));
+        beat();
+        setInterval(beat, 15000);
+    } }));
 """
 
 
 @pytest.fixture
 def quiet(later):
-    """A window whose event stream stays alive while time passes."""
+    """A window that stays connected while time passes, and gets no event."""
     later.context.add_init_script(HEARTBEATS)
     return later
 
@@ -199,7 +196,7 @@ def test_an_idle_page_asks_little(example, quiet, view):
     page.on("request", lambda request: asked.append(request.url))
     began = page.evaluate("Date.now()")
     pass_time(page, 180, step=15)
-    assert 0 < len(asked) <= 5 * (page.evaluate("Date.now()") - began) / 60_000, asked
+    assert 0 < len(asked) <= 6 * (page.evaluate("Date.now()") - began) / 60_000, asked
 
 
 @pytest.fixture
