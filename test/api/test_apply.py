@@ -228,4 +228,5 @@ def test_apply_refuses_an_etag_that_it_cannot_check(make_daemon):
     for query in ("", "?dryRun=All"):
         refusal = daemon.admin.post(API + "/apply" + query, NEW, "application/yaml", {"If-Match": old.header("ETag")})
         assert "PUT or PATCH" in problem(refusal, 400)["detail"] and ceiling() == "2"
+    assert daemon.admin.post(API + "/apply", NEW, "application/yaml", {"If-None-Match": "*"}).status == 400 and ceiling() == "2"
     assert daemon.admin.post(API + "/apply", NEW, "application/yaml", {"If-Match": "*"}).status == 200 and ceiling() == "4"
