@@ -79,7 +79,7 @@ def test_no_grant_is_lowered_or_shortened(make_daemon, first, second):
     site.follow([first])
     before = site.grants()
     (name,), (done,) = before, site.follow([second])
-    assert done.status == 4 and f"edit grant {name}" in done.err and site.grants() == before
+    assert done.status == 4 and f"edit grant {name}" in done.err and "It expires at 20" in done.err and site.grants() == before
 
 
 @pytest.mark.parametrize("name", ["launch", "vision-gpuequivalents-for-the-spring-paper"])
