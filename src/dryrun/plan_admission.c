@@ -77,8 +77,6 @@ const struct shk_claim *shk_planner_admit(struct planner *planner, const struct 
 	if (planner->adds_tolerations)
 		add_tolerations(pod, planner->arena);
 	shk_claim_build(view, pod, planner->arena, claim);
-	/* The totals lack those Jobs, but shikirid will see that they are to come. */
-	claim->is_grouped |= shk_planner_has_late_jobs(planner, spec);
 	/* The system classes resolve to a priority without being listed. */
 	if (pod->priority_class && !class_ && !pod->has_priority && claim->priority == 0)
 		reject_class(planner, claim);
