@@ -28,6 +28,7 @@ static const struct {
 } names[EXCEPTION_COUNT] = {
     [TENANT_SUSPENDED] = {"TenantSuspended", "suspended"},
     [TENANT_BUDGET] = {"BudgetSpent", "budget"},
+    [NO_PRICE] = {"no price", NULL},
     [SUBTENANT_CEILING] = {"QuotaCeiling", "subtenant"},
     [EVICTION_OFF] = {"--reclaim evict", NULL},
     [DISRUPTION_BUDGET] = {"PodDisruptionBudget", NULL},
@@ -235,6 +236,8 @@ static void watch(struct pod *pod)
 		return;
 	state.probe.pod_id = 0;
 	if (!is_due && !is_waiting(pod)) {
+		if (ruling.exceptions & bit(NO_PRICE))
+			violate("unpriced-start", pod, "starts on a model without a price");
 		go_on();
 		return;
 	}

@@ -32,7 +32,7 @@ static const char *const models[] = {"ANY_MODEL", "MODEL_H100", "MODEL_A100", "M
 static const char *const controllers[] = {"BARE_PODS",    "JOB",    "DEPLOYMENT",
 					  "STATEFUL_SET", "STREAM", "KUBELET"};
 static const char *const owners[] = {"BUILT_IN", "NO_OWNER", "RAY_CLUSTER", "VIRTUAL_MACHINE"};
-static const char *const stops[] = {"NOT_STOPPED", "SUSPENDED", "BUDGET_SPENT"};
+static const char *const stops[] = {"NOT_STOPPED", "SUSPENDED", "BUDGET_SPENT", "PRICE_MISSING"};
 static const char *const resources[] = {"GPU", "MIG_1G", "MIG_3G", "SHARED", "NO_GPU"};
 static const char *const groupings[] = {"NO_GROUP", "BY_CONTROLLER", "BY_LABEL", "AS_REPLICA",
 					"AS_JOB_SET"};
@@ -92,13 +92,10 @@ static const struct field band_fields[] = {
 };
 
 static const struct field node_fields[] = {
-    FIELD(node_spec, gpus, FIXED, NULL),
-    FIELD(node_spec, hardware, NUMBER, hardware),
-    FIELD(node_spec, zone, NUMBER, NULL),
-    FIELD(node_spec, rdma, NUMBER, NULL),
-    FIELD(node_spec, is_in_pool, NUMBER, NULL),
-    FIELD(node_spec, has_lost_gpu, NUMBER, NULL),
-    {0},
+    FIELD(node_spec, gpus, FIXED, NULL),         FIELD(node_spec, hardware, NUMBER, hardware),
+    FIELD(node_spec, zone, NUMBER, NULL),        FIELD(node_spec, rdma, NUMBER, NULL),
+    FIELD(node_spec, is_in_pool, NUMBER, NULL),  FIELD(node_spec, has_lost_gpu, NUMBER, NULL),
+    FIELD(node_spec, n_unoffered, NUMBER, NULL), {0},
 };
 
 static const struct field tenant_fields[] = {
