@@ -67,8 +67,8 @@ function show(explanation, allocations, [namespace, name]) {
   const { headline, detail, since: from, nodes, timeline: events, unblockers, elsewhere: others,
     scoring: scores } = explanation;
   // A force-deleted pod may still hold its GPUs while a new pod has its name.
-  const alloc = allocations.items.find((one) =>
-    one.name === name && (explanation.terminating || one.terminating?.deadline !== null));
+  const isForceDeleted = explanation.code === "Ended" && Boolean(explanation.terminating);
+  const alloc = allocations.items.find((one) => one.name === name && ("until" in one) === isForceDeleted);
   return [
     h("p", { class: "headline" }, headline),
     Boolean(detail) && h("p", {}, detail),
