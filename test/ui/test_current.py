@@ -150,7 +150,7 @@ def test_a_verdict_is_marked_once_the_cluster_has_changed(site, window):
 def test_a_silent_daemon_is_noticed_within_30_seconds(site, later, view):
     page = later.show(site.admin.url, view, size=(PHONE[0], 200))
     page.evaluate("scrollTo(0, document.scrollingElement.scrollHeight)")
-    warning = page.get_by_text(re.compile("^Disconnected: updated "))
+    warning = page.get_by_text(re.compile("^No response yet: updated "))
     site.process.send_signal(signal.SIGSTOP)
     try:
         page.clock.pause_at(time.time() + 1)
@@ -161,6 +161,16 @@ def test_a_silent_daemon_is_noticed_within_30_seconds(site, later, view):
         site.process.send_signal(signal.SIGCONT)
     page.clock.resume()
     expect(warning).to_have_count(0)
+
+
+def test_a_slow_response_is_no_lost_connection(site, quiet):
+    page = quiet.show(site.admin.url, "waste")
+    held = []
+    page.route("**/v1/waste", lambda route: held.append(route))
+    pass_time(page, 75)
+    assert page.locator(".state").inner_text().startswith("No response yet: updated ")
+    held[0].continue_()
+    expect(page.locator(".state")).to_have_text("Simulation")
 
 
 def test_an_expired_grant_goes_within_a_minute(site, quiet):
