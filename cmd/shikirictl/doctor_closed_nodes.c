@@ -60,15 +60,11 @@ bool doctor_is_changing(const struct shk_value *node)
 	return find_text(changes, fence) || shk_str_equals(fence, "MigFailed");
 }
 
+/* A node without GPUs has no problems. */
 static bool is_closed_gpu_node(const struct shk_value *node)
 {
-	const char *state = shk_value_string_at(node, "status.state");
-	const struct shk_value *present =
-	    shk_value_get(shk_value_path(node, "metadata.labels"), "nvidia.com/gpu.present");
-
-	if (shk_str_equals(state, "NoGpus"))
-		return shk_str_equals(shk_value_string(present), "true");
-	return *state && !shk_str_equals(state, "Ready");
+	return shk_value_size(shk_value_path(node, "status.problems")) > 0 &&
+	       !shk_str_equals(shk_value_string_at(node, "status.state"), "Ready");
 }
 
 static struct verdict judge_fault(const struct doctor *doctor, const struct shk_value *node,

@@ -38,8 +38,7 @@ static bool offers_other_names(const struct shk_node_facts *facts)
 	return false;
 }
 
-/* A product alone proves nothing, because NodeFacts may also select nodes without GPUs. */
-static bool shows_gpus(const struct shk_node_base *base)
+bool shk_node_has_gpu_model(const struct shk_node_base *base)
 {
 	const struct shk_labels *labels = &base->facts->labels;
 
@@ -61,7 +60,7 @@ static bool should_offer_gpus(const struct shk_node_base *base)
 	if (is_for_vms || has_label(base, DEPLOY "operands", "false"))
 		return false;
 	return has_plugin_label(base, "true") ||
-	       (!has_plugin_label(base, "false") && shows_gpus(base) &&
+	       (!has_plugin_label(base, "false") && shk_node_has_gpu_model(base) &&
 		!offers_other_names(base->facts));
 }
 

@@ -63,14 +63,14 @@ static void put_count(int64_t count, const char *code, struct shk_json *json)
 		put_problem(code, message_of(code), count, json);
 }
 
-/* A product alone proves nothing, because NodeFacts may also select nodes without GPUs. */
 static bool shows_gpus(const struct shk_node_base *base)
 {
 	const struct shk_labels *labels = &base->facts->labels;
 	const char *count = shk_labels_get(labels, "nvidia.com/gpu.count");
 
 	return base->n_pools > 0 || base->fence != SHK_FITS || base->contradiction ||
-	       shk_node_fault(base) || (count && !shk_str_equals(count, "0")) ||
+	       shk_node_fault(base) || shk_node_has_gpu_model(base) ||
+	       (count && !shk_str_equals(count, "0")) ||
 	       shk_str_equals(shk_labels_get(labels, "nvidia.com/gpu.present"), "true");
 }
 

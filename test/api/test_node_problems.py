@@ -2,9 +2,9 @@
 import shapes
 from harness import API
 from live import GPU, SHARED, eventually
-from shapes import A100
+from shapes import A100, N
 from test_cli import ctl
-from test_closed_nodes import DOCUMENTS, FAULTS, INTENDED, LABELS, UNREMARKABLE, node
+from test_closed_nodes import CLOUD, DOCUMENTS, FAULTS, INTENDED, LABELS, UNREMARKABLE, mentions, node
 from town import running
 
 EXPECTED = {
@@ -61,3 +61,18 @@ def test_a_stale_allocation(world):
         "metadata": one["metadata"] | {"labels": whole["metadata"]["labels"]}, "status": whole["status"]})
     stale = {"code": "StaleAllocations", "message": "stale allocations", "count": 1}
     eventually(lambda: stale in problems(daemon)["soft"], lambda: problems(daemon))
+
+
+def test_doctor_names_the_nodes_that_have_problems(make_daemon):
+    absent = {N + "gpu.present": "false"}
+    unusual = [
+        node("only-counted", absent | {N + "gpu.count": "8"}, {}),
+        node("selected-cpu", absent | {"rack": "a"}, {}),
+        node("selected-cpu-cordoned", absent | {"rack": "a"}, {}, unschedulable=True),
+        node("selected-cpu-down", absent | {"rack": "a"}, {}, ready="False"),
+        node("present-down", {}, {}, ready="False"),
+        node("cloud-cordoned", absent | CLOUD, {}, unschedulable=True),
+        node("cloud-down", absent | CLOUD, {}, ready="False"),
+    ]
+    daemon = make_daemon([*(one for _, one in FAULTS), *INTENDED, *UNREMARKABLE, *unusual], DOCUMENTS)
+    assert {name for name, _, _ in mentions(daemon)} == {name for name, some in problems(daemon).items() if some}

@@ -12,4 +12,8 @@
  * node that starts has one of the last two faults until its GPU components run. */
 const char *shk_node_fault(const struct shk_node_base *base);
 
+/* Whether the node's own resources or labels confirm its product. A product alone proves nothing,
+ * because NodeFacts may also select nodes without GPUs. */
+bool shk_node_has_gpu_model(const struct shk_node_base *base);
+
 #endif
