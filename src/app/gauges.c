@@ -613,7 +613,7 @@ static void leader_gauges(struct shk_service *service, struct shk_buf *out)
 	last_calls(service, out);
 	plain(out, "shikiri_leader_since_timestamp_seconds",
 	      "When this replica became the leader, or without --lease, when it started.",
-	      service->elector ? shk_elector_elected_s(service->elector) : service->started_s);
+	      shk_service_leader_since_s(service));
 	shk_arena_fini(&arena);
 	shk_edition_unref(edition);
 }
