@@ -724,6 +724,7 @@ void shk_report_terminating(enum shk_end_reason reason, int64_t deadline_s, stru
 	shk_json_object(json, "terminating");
 	shk_json_string(json, "reason", shk_end_reason_name(reason));
 	shk_json_string(json, "message", shk_end_reason_text(reason));
+	shk_json_bool(json, "evicted", shk_end_reason_is_eviction(reason));
 	if (deadline_s > 0)
 		shk_json_time(json, "deadline", deadline_s);
 	else
