@@ -486,7 +486,7 @@ spec:
                   required: ["period"]
                   properties:
                     gpuHours: {"description": "GPU-equivalent hours, counted per second from bind or adoption.", "x-kubernetes-int-or-string": true, "pattern": "^([0-9]+(\\.[0-9]{1,6})?|unlimited)$"}
-                    cost: {"description": "Cost, at the prices in force while each pod ran.", "x-kubernetes-int-or-string": true, "pattern": "^([0-9]+(\\.[0-9]{1,6})?|unlimited)$"}
+                    cost: {"description": "Cost, at the prices in force while each pod ran. New pods cannot use a GPU model without a price. The price \"0\" leaves it open.", "x-kubernetes-int-or-string": true, "pattern": "^([0-9]+(\\.[0-9]{1,6})?|unlimited)$"}
                     period: {"description": "Required: month or week (from Monday), in UTC. Nothing carries over.", "type": "string", "enum": ["month", "week"]}
                 displayName: {"description": "A name for people to read, of up to 256 bytes.", "type": "string"}
                 trustDomain: {"description": "Trust domain. Must be explicit if other tenants use the same name. Default: the tenant's name.", "type": "string"}
@@ -548,7 +548,7 @@ spec:
                           type: "object"
                           properties:
                             gpuHours: {"description": "GPU-equivalent hours, counted per second from bind or adoption.", "x-kubernetes-int-or-string": true, "pattern": "^([0-9]+(\\.[0-9]{1,6})?|unlimited)$"}
-                            cost: {"description": "Cost, at the prices in force while each pod ran.", "x-kubernetes-int-or-string": true, "pattern": "^([0-9]+(\\.[0-9]{1,6})?|unlimited)$"}
+                            cost: {"description": "Cost, at the prices in force while each pod ran. New pods cannot use a GPU model without a price. The price \"0\" leaves it open.", "x-kubernetes-int-or-string": true, "pattern": "^([0-9]+(\\.[0-9]{1,6})?|unlimited)$"}
                             period: {"description": "Required: month or week (from Monday), in UTC. Nothing carries over.", "type": "string", "enum": ["month", "week"]}
                         weight: {"description": "The subtenant's weight in the queue, among those of its tenant. Default: 1.", "x-kubernetes-preserve-unknown-fields": true}
                     overrides:
@@ -572,7 +572,7 @@ spec:
                             type: "object"
                             properties:
                               gpuHours: {"description": "GPU-equivalent hours, counted per second from bind or adoption.", "x-kubernetes-int-or-string": true, "pattern": "^([0-9]+(\\.[0-9]{1,6})?|unlimited)$"}
-                              cost: {"description": "Cost, at the prices in force while each pod ran.", "x-kubernetes-int-or-string": true, "pattern": "^([0-9]+(\\.[0-9]{1,6})?|unlimited)$"}
+                              cost: {"description": "Cost, at the prices in force while each pod ran. New pods cannot use a GPU model without a price. The price \"0\" leaves it open.", "x-kubernetes-int-or-string": true, "pattern": "^([0-9]+(\\.[0-9]{1,6})?|unlimited)$"}
                               period: {"description": "Required: month or week (from Monday), in UTC. Nothing carries over.", "type": "string", "enum": ["month", "week"]}
                           weight: {"description": "The subtenant's weight in the queue, among those of its tenant. Default: 1.", "x-kubernetes-preserve-unknown-fields": true}
                 quota:
