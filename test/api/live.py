@@ -279,6 +279,14 @@ class World:
         self.api.kubelet.terminate("kube-system", name)
         daemon.wait_state(probe, "")
 
+    def nodes_seen(self, daemon):
+        """Waits until shikirid has seen all changes of nodes so far. They have their own watch, so seen() does not cover them."""
+        name = f"probe-{self.api.store.rv}"
+        self.api.create(shapes.cards(name, 1))
+        eventually(lambda: daemon.admin.get(f"{API}/nodes/{name}").status == 200, "the newest node")
+        self.api.remove("nodes", name)
+        eventually(lambda: daemon.admin.get(f"{API}/nodes/{name}").status == 404, "the newest node is gone")
+
     def nudges(self, pod, after=0):
         """Requests that touched the pod's status."""
         meta = pod["metadata"]

@@ -193,9 +193,9 @@ def test_a_refusal_evicts_nobody_for_a_pod_that_a_dra_node_may_take(world, kind,
 
 
 def test_nobody_is_evicted_from_a_node_that_the_pod_could_not_use(world):
+    world.api.set_node("dra-a", labels={"example.com/dra": "true"})
     daemon = world.start(user=USER, documents=DOCUMENTS, args=EVICT)
     place(world, daemon, world.pod("lent", {GPU: 4}, "nlp"), "dra-a", *(f"gpu-{i}" for i in range(4)))
-    world.api.set_node("dra-a", labels={"example.com/dra": "true"})
     refuse(world, daemon, "resourceslices")
     owed = world.waiting("owed", {GPU: 4}, nodeSelector={"example.com/dra": "true"})
     world.seen(daemon)
@@ -289,8 +289,8 @@ def test_a_bind_is_not_repeated_with_another_device(world):
 
 def test_a_group_is_not_told_that_unseen_gpus_do_not_exist(world):
     withhold(world, "resourceslices")
-    daemon = world.start(user=USER)
     world.api.set_node("dra-a", labels={"example.com/dra": "true"})
+    daemon = world.start(user=USER)
     pods = [world.api.create(member(f"train-{n}", 2, n, schedulerName="shikiri", nodeSelector={"example.com/dra": "true"}))
             for n in (1, 2)]
     text = eventually(lambda: '"train"' in (text := explanation(daemon, pods[0])) and "GroupIncomplete" not in text and text, "the group is queued")

@@ -123,7 +123,7 @@ class Site:
     def set_ready(self, node, is_ready, skew=0):
         condition = {"type": "Ready", "status": "True" if is_ready else "Unknown", "lastTransitionTime": stamp(self.now + skew)}
         self.api.change("nodes", node, lambda value: value["status"].update(conditions=[condition]))
-        if not self.incident:
+        if self.incident in (None, "ledger_outage"):
             eventually(lambda: ("NotReady" in self.get(f"/nodes/{node}").text) != is_ready, "the node's state")
 
     def lose(self, name, node):

@@ -29,13 +29,6 @@ def label_and_cordon(world):
     return node["metadata"]["labels"][LABEL], node["spec"].get("unschedulable", False)
 
 
-def await_nodes(world, daemon):
-    """Waits until shikirid has seen all changes of nodes so far."""
-    name = f"probe-{world.api.store.rv}"
-    world.api.create(shapes.cards(name, 1))
-    eventually(lambda: daemon.admin.get(f"{API}/nodes/{name}").status == 200, "the newest node")
-
-
 def stop_plugin(world, state):
     """MIG Manager reports its result while the old labels and capacity remain, and nothing is allocatable."""
     world.api.set_node("m", labels={LABEL + ".state": "pending"})
@@ -69,6 +62,7 @@ def test_a_node_is_drained_changed_and_reserved_across_a_crash(world):
     assert daemon.verdicts(pod, ["m"]) == {"m": "MigReconfiguring"}
     report(world, "large")
     assert reach(daemon, "finished")["state"] == "done" and label_and_cordon(world) == ("large", False)
+    world.nodes_seen(daemon)
     assert daemon.passes(world.pod("late", {LARGE: 1}, ns="nlp", priority=1), ["m"]) == []
     assert daemon.passes(pod, ["m"]) == ["m"]
     audit = [row["reason"].split(":")[0] for row in daemon.admin.get(API + "/audit").json()["items"] if row["verb"] == "repartition"]
@@ -84,7 +78,7 @@ def test_a_failure_is_reverted_and_not_retried_until_the_pool_changes(world):
     stop_plugin(world, "failed")
     reach(daemon, "verifying-revert")
     stop_plugin(world, "success")
-    await_nodes(world, daemon)
+    world.nodes_seen(daemon)
     show_resources(world, "small")
     reach(daemon, "finished")
     assert [change["state"] for change in mig.changes(daemon)] == ["failed"] and label_and_cordon(world) == ("small", False)
@@ -207,7 +201,7 @@ def test_a_node_that_loses_its_labels_during_a_change_causes_no_second_change(wo
 
 
 def planned_nodes(world, daemon):
-    await_nodes(world, daemon)
+    world.nodes_seen(daemon)
     return [change["node"] for change in mig.changes(daemon)]
 
 
@@ -250,7 +244,7 @@ def test_no_pod_is_evicted_unless_the_manual_change_fails(world):
     daemon = start(world, "--reclaim", "evict")
     daemon.wait_state(world.running("cheap", "other", {SMALL: 1}, ns="nlp"), "foreign")
     world.api.set_node("m", labels={LABEL: "large"})
-    await_nodes(world, daemon)
+    world.nodes_seen(daemon)
     world.pod("big", {LARGE: 1}, priority=1)
     world.seen(daemon)
     assert mig.changes(daemon) == [] and not world.api.journal.all("POST", "/eviction")

@@ -66,7 +66,7 @@ def test_reclaim_waits_only_for_a_node_that_may_soon_be_ready(world, keys, waits
     for node in daemon.admin.get(API + "/nodes").json()["items"]:
         if node["metadata"]["name"] != "cards-a":
             world.api.change("nodes", node["metadata"]["name"], lambda value: value["spec"].update(taints=taints))
-    world.seen(daemon)
+    world.nodes_seen(daemon)
     world.waiting("p", {GPU: 8}, "nlp")
     eventually(lambda: daemon.admin.get(API + "/pods/nlp/p/explanation").json().get("position"), "the pod is in the plan")
     if waits:
