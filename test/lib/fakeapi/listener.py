@@ -100,12 +100,16 @@ def answer(api, request, connection):
     reply = injected(plan)
     if reply:
         return send(api, request, wire, reply)
-    try:
-        reply = routes.dispatch(api, request, plan, wire)
-    except Refusal as refusal:
-        reply = refusal.code, [refusal.body], refusal.headers
-    if reply is None:
-        return 200
+    # A client can learn of its write from a watch, so the journal has the outcome before any watch goes on.
+    with api.changed if request.is_write else contextlib.nullcontext():
+        try:
+            reply = routes.dispatch(api, request, plan, wire)
+        except Refusal as refusal:
+            reply = refusal.code, [refusal.body], refusal.headers
+        if reply is None:
+            return 200
+        if "lost_after" not in plan and "hold_after" not in plan:
+            api.journal.end(request, reply[0])
     if "lost_after" in plan:
         return journal.LOST
     if "hold_after" in plan:
