@@ -292,9 +292,12 @@ def test_the_leader_repairs_its_objects_and_stops_retrying_when_replaced(world, 
         replace_holder(world, "other")
         wait_metric(daemon, "shikiri_leader", 0)
         held.release()
+    # A leader may send the retry, so the Lease returns only after the retry would have been due.
+    mark = world.api.journal.last
+    eventually(lambda: len(world.api.journal.all("GET", "/leases/leader", mark)) >= 3, "three more reads of the Lease")
+    assert result != [""] and len(world.api.journal.binds()) == 1
     replace_holder(world, "")
     serving(daemon).assert_settled()
-    assert result != [""] and len(world.api.journal.binds()) == 1
 
 
 @pytest.mark.parametrize("code", [403, 422])
