@@ -3,6 +3,10 @@
 
 #include "shikiri/base/clock.h"
 
+#include <arpa/inet.h>
+#include <sys/socket.h>
+#include <unistd.h>
+
 #define LONG_MS  20000
 #define SHORT_MS 2000 /* is waited out, yet lets a busy machine send the request */
 
@@ -178,17 +182,22 @@ static void test_never_sent_twice(void **state)
 	shk_kube_config_fini(&config);
 }
 
+/* The port stays bound but does not listen, so that no other test's server can take it. */
 static void test_refused_connection_is_unsent(void **state)
 {
-	static const struct server_step steps[] = {{CREATED, THEN_KEEP, 0}};
-	struct server *server = server_start(steps, 1, NULL);
+	struct sockaddr_in address = {.sin_family = AF_INET,
+				      .sin_addr.s_addr = htonl(INADDR_LOOPBACK)};
+	socklen_t size = sizeof address;
+	int holder = socket(AF_INET, SOCK_STREAM, 0);
 	struct shk_kube_config config = {.token = "sesame"};
 	struct shk_kube_request request = fixture_bind(SHORT_MS);
 	struct shk_kube *kube;
 
 	(void)state;
-	config.server = shk_arena_printf(&config.arena, "http://127.0.0.1:%u", server_port(server));
-	server_stop(server);
+	assert_int_equal(bind(holder, (struct sockaddr *)&address, size), 0);
+	assert_int_equal(getsockname(holder, (struct sockaddr *)&address, &size), 0);
+	config.server =
+	    shk_arena_printf(&config.arena, "http://127.0.0.1:%u", ntohs(address.sin_port));
 	kube = fixture_start(&config, NULL, 0);
 	assert_true(shk_kube_send(kube, &request));
 	assert_int_equal(fixture_reply(0)->reply.outcome, SHK_KUBE_UNSENT);
@@ -196,6 +205,7 @@ static void test_refused_connection_is_unsent(void **state)
 	assert_non_null(strstr(fixture_reply(0)->message, "connect"));
 	shk_kube_stop(kube);
 	shk_kube_free(kube);
+	(void)close(holder);
 	shk_kube_config_fini(&config);
 }
 
