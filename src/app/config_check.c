@@ -232,6 +232,11 @@ static enum shk_status check_auth(const struct shk_config *config, struct shk_er
 		return shk_error_set(
 		    err, SHK_E_CONFIG,
 		    "--auth kube needs an API server and cannot be used with --snapshot");
+	if (shk_config_has_auth(config, "none") &&
+	    (token || cert || shk_config_has_auth(config, "kube")))
+		return shk_error_set(err, SHK_E_CONFIG,
+				     "--auth none makes every caller an admin, so it cannot be "
+				     "combined with another method");
 	return check_needs(needs, sizeof needs / sizeof needs[0], err);
 }
 
