@@ -62,6 +62,14 @@ def test_a_backup_to_a_path_does_not_fill_the_ledgers_volume(make_daemon, volume
     assert ctl("ledger", "backup", str(folder / "backup.db"), server=daemon.admin.url).status == 0
 
 
+def test_another_volume_needs_room_only_for_the_copy(make_daemon, volume, folder):
+    directory, resize = volume
+    daemon = make_daemon(args=("--ledger", str(folder / "ledger.db")))
+    assert resize(4).returncode == 0
+    result = ctl("ledger", "backup", str(directory / "backup.db"), server=daemon.admin.url)
+    assert result.status == 0 and (directory / "backup.db").stat().st_size > 0, result
+
+
 @pytest.mark.parametrize("has_length, message", [(True, "is incomplete"), (False, "did not return a complete ledger")])
 def test_a_truncated_download_leaves_no_file(make_daemon, folder, has_length, message):
     whole = make_daemon().admin.request("POST", API + "/ledger:download", b"").body
