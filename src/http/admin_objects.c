@@ -264,6 +264,7 @@ static void show_result(struct scene *scene, const struct work *work,
 	if (shk_exchange_sees(x, NULL)) /* they speak of the whole cluster */
 		shk_reply_add(x, "warnings", &answer->body);
 	x->reply.dry_run = shk_exchange_query(x, "dryRun") != NULL;
+	x->reply.is_unchanged = answer->is_unchanged;
 	if (!work->goes && !x->reply.dry_run)
 		shk_reply_etag(x, answer->resource_version);
 }
@@ -305,7 +306,7 @@ static void finish(struct shk_exchange *x, struct shk_answer *answer)
 
 static void submit(struct shk_exchange *x, const struct work *work, bool dry_run)
 {
-	const struct shk_document_edit wanted = {
+	struct shk_document_edit wanted = {
 	    .kind = work->subject.kind,
 	    .name = work->subject.name,
 	    .canonical = work->goes ? NULL : work->after->canonical,
@@ -317,6 +318,8 @@ static void submit(struct shk_exchange *x, const struct work *work, bool dry_run
 	struct shk_caller caller = shk_exchange_caller(x);
 	struct shk_answer *answer;
 
+	if (!shk_exchange_unseen_version(x, &wanted.unseen_version))
+		return;
 	*kept = *work;
 	x->context = kept;
 	answer = shk_exchange_wait(x, finish);

@@ -8,6 +8,7 @@
 
 #include "router.h"
 #include "server.h"
+#include "shikiri/base/units.h"
 #include "waiting.h"
 
 static const char *find_param(const struct shk_param *params, size_t n, const char *name)
@@ -94,6 +95,20 @@ bool shk_exchange_dry_run(struct shk_exchange *x, bool *ret_value)
 		return true;
 	shk_reply_problem(x, SHK_PROBLEM_BAD_REQUEST, "dryRun must be All");
 	return false;
+}
+
+bool shk_exchange_unseen_version(struct shk_exchange *x, uint64_t *ret_version)
+{
+	const char *text = shk_exchange_query(x, "unchangedSince");
+	int64_t seen = 0;
+
+	if (text && (!shk_quantity_integer(shk_sv(text), &seen) || seen < 0)) {
+		shk_reply_problem(x, SHK_PROBLEM_BAD_REQUEST,
+				  "unchangedSince must be a resourceVersion");
+		return false;
+	}
+	*ret_version = text ? (uint64_t)seen + 1 : 0;
+	return true;
 }
 
 /* One a line. */
@@ -209,6 +224,7 @@ void shk_reply_answer(struct shk_exchange *x, struct shk_answer *answer)
 	struct shk_buf *out = shk_reply_json(x, answer->created ? 201 : 200);
 
 	x->reply.dry_run = shk_exchange_query(x, "dryRun") != NULL;
+	x->reply.is_unchanged = answer->is_unchanged;
 	if (answer->body.len == 0) {
 		shk_buf_puts(out, "{}");
 		return;

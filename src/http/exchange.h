@@ -46,6 +46,7 @@ struct shk_reply {
 	struct shk_header more[SHK_MAX_REPLY_MORE]; /* up to one without a name */
 	int retry_after_s;                          /* 0: none */
 	bool dry_run;
+	bool is_unchanged;
 	bool close; /* the connection can't be used any further */
 	struct shk_buf body;
 	FILE *file; /* sent instead of body; closed with the exchange */
@@ -122,6 +123,8 @@ bool shk_exchange_wants_yaml(const struct shk_exchange *x);
 bool shk_exchange_flag(struct shk_exchange *x, const char *name, bool *ret_value);
 /* ?dryRun=All */
 bool shk_exchange_dry_run(struct shk_exchange *x, bool *ret_value);
+/* Reads ?unchangedSince as shk_apply_input's unseen_version. */
+bool shk_exchange_unseen_version(struct shk_exchange *x, uint64_t *ret_version);
 struct shk_caller shk_exchange_caller(struct shk_exchange *x);
 /* Whether the caller may know of that tenant's; NULL: of what is nobody's. */
 bool shk_exchange_sees(const struct shk_exchange *x, const char *tenant);

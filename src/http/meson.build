@@ -14,7 +14,7 @@ lib_http = static_library('http',
   'paging.c', 'permits.c', 'problem.c', 'recent.c', 'respond.c', 'operations.c', 'parameters.c',
   'rights.c', 'router.c', 'routes.c',
   'server.c', 'sessions.c', 'sight.c', 'signing_in.c', 'spares.c', 'tls.c',
-  'tokens.c', 'waiting.c', schemas_c, page_c,
+  'tokens.c', 'unread.c', 'waiting.c', schemas_c, page_c,
   'admin_repartitions.c', 'admin_workloads.c',
   include_directories: inc, dependencies: [wire, core, base, dep_mhd, dep_gnutls, dep_threads])
 http = declare_dependency(link_with: lib_http, include_directories: inc,

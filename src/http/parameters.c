@@ -79,6 +79,10 @@ static const struct parameter {
     {.name = "to",
      .text = "The end of the period, as an RFC 3339 time, or a date in UTC that the period "
 	     "excludes. The default is now."},
+    {.name = "unchangedSince",
+     .text = "The highest `resourceVersion` that you have read. The status is 409 if a document "
+	     "in the body is newer or absent. A Grant may be absent, but no Grant of its tenant "
+	     "and unit may be newer."},
     {.name = "user", .text = "Selects only this user's changes."},
     {.name = "verbose", .text = "With any value, lists the checks even if all pass."},
 

@@ -64,6 +64,7 @@ static void add_headers(struct MHD_Response *response, const struct shk_exchange
 	add_header(response, "ETag", reply->etag);
 	add_header(response, "WWW-Authenticate", reply->status == 401 ? "Bearer" : NULL);
 	add_header(response, "Dry-Run", reply->dry_run ? "All" : NULL);
+	add_header(response, "Shikiri-Unchanged", reply->is_unchanged ? "true" : NULL);
 	add_more(response, x);
 	if (reply->retry_after_s > 0) {
 		(void)snprintf(seconds, sizeof seconds, "%d", reply->retry_after_s);

@@ -25,7 +25,7 @@ enum shk_auth {
 };
 
 enum shk_body_kind {
-	SHK_BODY_NONE = 0, /* not looked at, and small */
+	SHK_BODY_NONE = 0, /* It must be empty, null or {}. */
 	SHK_BODY_VERB,     /* whatever its type says; --max-body */
 	SHK_BODY_JSON,
 	SHK_BODY_DOCUMENT, /* JSON or YAML */

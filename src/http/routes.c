@@ -79,23 +79,27 @@
 		.handle = shk_handle_object, .auth = SHK_AUTH_##auth_,                             \
 		.needs_cluster = (cluster_), .schema = (schema_)                                   \
 	}
-#define EDIT(method_, path_, handler_, body_, schema_, auth_)                                      \
+#define EDIT(method_, path_, handler_, body_, schema_, auth_, query_)                              \
 	{                                                                                          \
 		.listener = SHK_LISTENER_ADMIN, .method = (method_), .pattern = API path_,         \
-		.handle = (handler_), .auth = SHK_AUTH_##auth_, .query = "dryRun|reason",          \
+		.handle = (handler_), .auth = SHK_AUTH_##auth_, .query = (query_),                 \
 		.body = (body_), .max_body = MIB, .schema = (schema_)                              \
 	}
+#define OF_EDIT "dryRun|reason"
+/* Grants add up, so the ETag of one does not show whether a concurrent write matters. */
+#define OF_PUT(kind_) ((kind_) == SHK_DOCUMENT_GRANT ? OF_EDIT "|unchangedSince" : OF_EDIT)
 /* What can be done to documents of any kind. */
-#define DOCUMENTS(list_, name_, schema_, cluster_, auth_, edit_)                                   \
+#define DOCUMENTS(list_, name_, schema_, cluster_, auth_, edit_, kind_)                            \
 	LIST(list_, schema_, cluster_, auth_),                                                     \
-	    EDIT("POST", list_, shk_handle_object_create, SHK_BODY_DOCUMENT, schema_, ADMIN),      \
+	    EDIT("POST", list_, shk_handle_object_create, SHK_BODY_DOCUMENT, schema_, ADMIN,       \
+		 OF_PUT(kind_)),                                                                   \
 	    SHOW(list_ "/{" name_ "}", schema_, cluster_, auth_),                                  \
 	    EDIT("PUT", list_ "/{" name_ "}", shk_handle_object_replace, SHK_BODY_DOCUMENT,        \
-		 schema_, edit_),                                                                  \
+		 schema_, edit_, OF_PUT(kind_)),                                                   \
 	    EDIT("PATCH", list_ "/{" name_ "}", shk_handle_object_patch, SHK_BODY_PATCH, schema_,  \
-		 edit_),                                                                           \
+		 edit_, OF_EDIT),                                                                  \
 	    EDIT("DELETE", list_ "/{" name_ "}", shk_handle_object_delete, SHK_BODY_NONE, schema_, \
-		 ADMIN)
+		 ADMIN, OF_EDIT)
 
 /* Whether an answer can be given from the ledger alone. */
 #define LEDGER  false
@@ -124,16 +128,16 @@ const struct shk_route shk_routes[] = {
 
 #define X(symbol, kind, table, schema, type, member, list, singular, plural, parameter, resource,  \
 	  is_named, source, reader, editor, ...)                                                   \
-	DOCUMENTS("/" plural, parameter, kind, source, reader, editor),
+	DOCUMENTS("/" plural, parameter, kind, source, reader, editor, SHK_DOCUMENT_##symbol),
     SHK_DOCUMENT_KINDS(X)
 #undef X
 
 	LIST("/quotas", "Quota", CLUSTER, KNOWN),
     SHOW("/tenants/{tenant}/quota", "Quota", CLUSTER, KNOWN),
     EDIT("PUT", "/tenants/{tenant}/quota", shk_handle_object_replace, SHK_BODY_DOCUMENT, "Quota",
-	 TUNER),
+	 TUNER, OF_EDIT),
     EDIT("PATCH", "/tenants/{tenant}/quota", shk_handle_object_patch, SHK_BODY_PATCH, "Quota",
-	 TUNER),
+	 TUNER, OF_EDIT),
 
     OWN("/subtenants", shk_handle_subtenants, "tenant|limit|continue", CLUSTER),
     OWN("/whoami", shk_handle_whoami, NULL, LEDGER),
@@ -175,8 +179,8 @@ const struct shk_route shk_routes[] = {
 	  SHK_BODY_NONE, 64 * KIB, CLUSTER),
     OWN("/allocations/{uid}", shk_handle_allocation, NULL, CLUSTER),
 
-    WRITE("POST", "/apply", shk_handle_apply, "prune|dryRun|reason", SHK_BODY_DOCUMENT, MIB,
-	  LEDGER),
+    WRITE("POST", "/apply", shk_handle_apply, "prune|dryRun|reason|unchangedSince",
+	  SHK_BODY_DOCUMENT, MIB, LEDGER),
     READ("/export", shk_handle_export, NULL, LEDGER),
     ASK("/dry-runs", shk_handle_dry_runs, "namespace", 4 * MIB),
     ASK("/policy:validate", shk_handle_policy_validate, NULL, MIB),

@@ -8,6 +8,7 @@
 #include "reassign.h"
 #include "reused_reasons.h"
 #include "shikiri/base/hash.h"
+#include "shikiri/core/charge.h"
 #include "shikiri/state/apply_files.h"
 
 /* --- writing -------------------------------------------------------------------------------- */
@@ -209,6 +210,7 @@ static void tell(const struct shk_step *step, struct shk_command *command,
 	const struct shk_apply_input *input = &command->apply;
 	struct shk_answer *result = &command->result;
 
+	result->is_unchanged = changes->n_real == 0;
 	if (!input->target) {
 		shk_changes_encode(changes, input->dry_run, &result->body);
 		return;
@@ -235,6 +237,48 @@ static bool lacks_reason(const struct shk_edition *edition, struct shk_command *
 	return raised != NULL;
 }
 
+/* Grants add up, so a grant depends on all those of its tenant and unit. */
+static bool has_unseen_change(const struct shk_documents_object *stored,
+			      const struct shk_document *document, uint64_t unseen_version)
+{
+	const struct shk_document *before =
+	    shk_documents_object_find(stored, document->kind, document->name);
+	const struct shk_documents *all = &stored->documents;
+
+	if (before && shk_document_meta(before)->resource_version >= unseen_version)
+		return true;
+	if (document->kind != SHK_DOCUMENT_GRANT)
+		return !before;
+	for (size_t i = 0; i < all->n_grants; i++) {
+		if (all->grants[i].meta.resource_version >= unseen_version &&
+		    strcmp(all->grants[i].tenant, document->grant.tenant) == 0 &&
+		    shk_unit_equals(all->grants[i].unit, document->grant.unit))
+			return true;
+	}
+	return false;
+}
+
+static bool comes_too_late(const struct shk_edition *edition, struct shk_command *command)
+{
+	const struct shk_apply_input *input = &command->apply;
+
+	for (size_t i = 0; input->unseen_version > 0 && i < input->n; i++) {
+		const struct shk_document *document = input->items[i].document;
+		bool is_grant = document->kind == SHK_DOCUMENT_GRANT;
+
+		if (!has_unseen_change(edition->documents, document, input->unseen_version))
+			continue;
+		shk_command_fail(command, SHK_E_CONFLICT,
+				 "%s \"%s\" was modified concurrently, so nothing was changed: "
+				 "review it and retry",
+				 is_grant ? "a Grant of the tenant"
+					  : shk_document_kind_name(document->kind),
+				 is_grant ? document->grant.tenant : document->name);
+		return true;
+	}
+	return false;
+}
+
 enum shk_status shk_apply_run(struct shk_step *step, struct shk_command *command,
 			      struct shk_error *err)
 {
@@ -248,6 +292,8 @@ enum shk_status shk_apply_run(struct shk_step *step, struct shk_command *command
 		command->result.outdated = true;
 		return SHK_OK;
 	}
+	if (comes_too_late(edition, command))
+		return SHK_OK;
 	input->policy = &edition->policy->policy;
 	input->owners = &edition->owners;
 	if (shk_changes_build(edition->documents, edition->is_known ? edition : NULL, input,

@@ -76,6 +76,7 @@ void shk_command_answer(struct shk_command *command)
 		answer->body = command->result.body;
 		answer->created = command->result.created;
 		answer->outdated = command->result.outdated;
+		answer->is_unchanged = command->result.is_unchanged;
 		answer->resource_version = command->result.resource_version;
 		answer->more = command->result.more;
 		answer->retry_after_s = command->result.retry_after_s;

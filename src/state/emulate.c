@@ -268,6 +268,7 @@ enum shk_status shk_cordon_run(struct shk_step *step, struct shk_command *comman
 	}
 	if (!shk_edition_mark(edition, SHK_MARK_CORDONED, input->node) == !input->cordoned &&
 	    (input->cordoned || !shk_edition_mark(edition, SHK_MARK_UNHEALTHY, input->node))) {
+		command->result.is_unchanged = true;
 		write_node(step, command, input->node);
 		return SHK_OK;
 	}

@@ -19,6 +19,7 @@ struct shk_answer {
 	    body;      /* the result as JSON; for bind the extender's error text ("" is success) */
 	bool created;  /* something came into being: 201 */
 	bool outdated; /* an edit came too late, and nothing was done */
+	bool is_unchanged;         /* The write asked for what was stored already. */
 	uint64_t resource_version; /* of the document that an edit left; 0: none */
 	uint64_t more;             /* where the next page of a list goes on; 0: that was the last */
 	int retry_after_s; /* with SHK_E_LIMIT: the same request may pass after that long; or 0 */

@@ -75,7 +75,9 @@ struct shk_apply_input {
 	bool is_by_tenant_admin; /* of the target; the caller has no wider permission */
 	bool lenders_wait;       /* --reclaim is not evict */
 	const struct shk_apply_target *target; /* NULL: items are applied whatever there is */
-	const struct shk_policy *policy;       /* says which resources quotas can be about */
+	/* The caller has read only lower resource versions. With 0, nothing depends on that. */
+	uint64_t unseen_version;
+	const struct shk_policy *policy; /* says which resources quotas can be about */
 	bool is_from_files;             /* the --apply files were read, even if they hold no item */
 	const struct shk_index *owners; /* an edition's: prune leaves these alone */
 	const struct shk_apply_target *deletions; /* their versions do not count */

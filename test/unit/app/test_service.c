@@ -306,8 +306,10 @@ static void apply_and_export_agree(void **state)
 	shk_service_export(edition, &exported);
 	shk_service_edition_done(rig->service, edition);
 	waited_init(&waited);
-	shk_service_apply(rig->service, (struct shk_sv){exported.data, exported.len}, true, false,
-			  &caller, &waited.answer);
+	shk_service_apply(
+	    rig->service,
+	    &(struct shk_apply_request){.text = {exported.data, exported.len}, .prune = true},
+	    &caller, &waited.answer);
 	assert_true(waited_for(&waited));
 	assert_string_equal(
 	    waited_text(&waited),
@@ -319,7 +321,8 @@ static void apply_and_export_agree(void **state)
 	shk_buf_fini(&exported);
 
 	waited_init(&waited);
-	shk_service_apply(rig->service, shk_sv("kind: Nonsense\n"), false, false, &caller,
+	shk_service_apply(rig->service,
+			  &(struct shk_apply_request){.text = shk_sv("kind: Nonsense\n")}, &caller,
 			  &waited.answer);
 	assert_true(atomic_load(&waited.done)); /* at once: it never reached the queue */
 	assert_int_equal(waited.answer.status, SHK_E_INPUT);
