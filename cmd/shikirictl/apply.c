@@ -9,10 +9,11 @@
 #include "verbs.h"
 
 static const struct cli_option options[] = {
-    {"filename", 'f', "FILE", "Apply the documents in FILE, or - for stdin (repeatable)"},
-    {"recursive", 'R', NULL, "Also read the subdirectories of a directory given with -f"},
-    {"dry-run", 0, NULL, "Show what would change without changing it"},
-    {"prune", 0, NULL, "Delete documents that are not in the files"},
+    {"filename", 'f', "FILE", "Apply the documents in FILE, or - for stdin", CLI_ALL, CLI_MANY},
+    {"recursive", 'R', NULL, "Also read the subdirectories of a directory given with -f", CLI_ALL,
+     CLI_ONCE},
+    {"dry-run", 0, NULL, "Show what would change without changing it", CLI_ALL, CLI_ONCE},
+    {"prune", 0, NULL, "Delete documents that are not in the files", CLI_ALL, CLI_ONCE},
 };
 
 static void print_changes(struct cli *cli, const struct shk_value *answer)
@@ -183,5 +184,7 @@ const struct cli_verb cli_verb_apply = {
     .options = options,
     .n_options = sizeof options / sizeof options[0],
     .formats = CLI_TABLE | CLI_NAMES | CLI_STRUCTURED,
+    .refuses_namespace = "--prune",
+    .why_no_namespace = "--prune deletes the documents of all tenants that are not in the files",
     .run = run,
 };

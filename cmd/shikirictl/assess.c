@@ -13,14 +13,16 @@
 #define MAX_COLUMNS 6
 
 static const struct cli_option options[] = {
-    {"filename", 'f', "FILE", "Read nodes and pods from FILE, or - for stdin"},
-    {"recursive", 'R', NULL, "Also read the subdirectories of a directory given with -f"},
-    {"recommended-tenants", 0, NULL,
-     "Print Tenants from the devices in use and the ResourceQuotas"},
-    {"values", 0, NULL, "Print those tenants as values for the Helm chart"},
-    {"tenants", 0, NULL, "Print Tenants with one guarantee in gpuEquivalents, and no ceiling"},
-    {"apply", 0, "FILE", "Use these tenants, trust domains and NodeFacts"},
-    {"policy", 0, "FILE", "Use this policy instead of the default one"},
+    {"filename", 'f', "FILE", "Read nodes and pods from FILE, or - for stdin", CLI_ALL, CLI_MANY},
+    {"recursive", 'R', NULL, "Also read the subdirectories of a directory given with -f", CLI_ALL,
+     CLI_ONCE},
+    {"recommended-tenants", 0, NULL, "Print Tenants from the devices in use and the ResourceQuotas",
+     CLI_ALL, CLI_ONCE},
+    {"values", 0, NULL, "Print those tenants as values for the Helm chart", CLI_ALL, CLI_ONCE},
+    {"tenants", 0, NULL, "Print Tenants with one guarantee in gpuEquivalents, and no ceiling",
+     CLI_ALL, CLI_ONCE},
+    {"apply", 0, "FILE", "Use these tenants, trust domains and NodeFacts", CLI_ALL, CLI_MANY},
+    {"policy", 0, "FILE", "Use this policy instead of the default one", CLI_ALL, CLI_ONCE},
 };
 
 /* A list in the report, as a table. */
@@ -248,8 +250,7 @@ static enum cli_exit run(struct cli *cli)
 	if (cli->n_words > 0)
 		return cli_usage("assess: unexpected argument \"%s\"%s", cli->words[0],
 				 cli_has(cli, "tenants") ? "; --tenants prints to stdout" : "");
-	if (cli_has(cli, "namespace"))
-		return cli_usage("assess compares all namespaces; remove -n");
+
 	struct shk_policy policy;
 	enum cli_exit exit = read_cluster(cli, &a.cluster);
 
@@ -286,5 +287,7 @@ const struct cli_verb cli_verb_assess = {
     .options = options,
     .n_options = sizeof options / sizeof options[0],
     .formats = CLI_TABLE | CLI_STRUCTURED,
+    .refuses_namespace = CLI_ALL,
+    .why_no_namespace = "assess compares all namespaces; remove -n",
     .run = run,
 };

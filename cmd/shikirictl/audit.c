@@ -9,9 +9,10 @@
 #define N(array) (sizeof(array) / sizeof(array)[0])
 
 static const struct cli_option options[] = {
-    {"tenant", 0, "TENANT", "Show only changes to this tenant"},
-    {"user", 0, "USER", "Show only changes by this user"},
-    {"since", 0, "TIME", "Show changes since a duration, date or time. Default: 24h"},
+    {"tenant", 0, "TENANT", "Show only changes to this tenant", CLI_ALL, CLI_ONCE},
+    {"user", 0, "USER", "Show only changes by this user", CLI_ALL, CLI_ONCE},
+    {"since", 0, "TIME", "Show changes since a duration, date or time. Default: 24h", CLI_ALL,
+     CLI_ONCE},
 };
 
 /* --- what was changed ------------------------------------------------------------------------- */

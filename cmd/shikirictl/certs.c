@@ -27,13 +27,17 @@
 #define CLIENT_NAME  "system:kube-scheduler"
 
 static const struct cli_option options[] = {
-    {"dir", 0, "DIR", "Write the files to this directory"},
-    {"host", 0, "NAME|IP", "Add a DNS name or IP address of shikirid (repeatable)"},
-    {"client-name", 0, "NAME", "Common name of the client certificate (" CLIENT_NAME ")"},
-    {"days", 0, "N", "Make the certificates valid for this many days. Default: 365"},
-    {"renew", 0, NULL, "Reissue both certificates with the existing CA"},
-    {"secrets", 0, NULL, "In a pod: fill the Helm chart's Secrets, and renew them when due"},
-    {"publish-ca", 0, "FILE", "In a pod: only copy this CA to the ConfigMap shikiri-ca"},
+    {"dir", 0, "DIR", "Write the files to this directory", CLI_ALL, CLI_ONCE},
+    {"host", 0, "NAME|IP", "Add a DNS name or IP address of shikirid", CLI_ALL, CLI_MANY},
+    {"client-name", 0, "NAME", "Common name of the client certificate (" CLIENT_NAME ")", CLI_ALL,
+     CLI_ONCE},
+    {"days", 0, "N", "Make the certificates valid for this many days. Default: 365", CLI_ALL,
+     CLI_ONCE},
+    {"renew", 0, NULL, "Reissue both certificates with the existing CA", CLI_ALL, CLI_ONCE},
+    {"secrets", 0, NULL, "In a pod: fill the Helm chart's Secrets, and renew them when due",
+     CLI_ALL, CLI_ONCE},
+    {"publish-ca", 0, "FILE", "In a pod: only copy this CA to the ConfigMap shikiri-ca", CLI_ALL,
+     CLI_ONCE},
 };
 
 struct job {

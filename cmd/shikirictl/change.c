@@ -21,7 +21,8 @@ static const char *tenant_of(const struct cli *cli)
 /* --- create --------------------------------------------------------------------------------- */
 
 static const struct cli_option create_options[] = {
-    {"trust-domain", 0, "DOMAIN", "Put the tenant in this trust domain. Default: its own"},
+    {"trust-domain", 0, "DOMAIN", "Put the tenant in this trust domain. Default: its own", CLI_ALL,
+     CLI_ONCE},
     CLI_REASON,
     CLI_DRY_RUN,
 };
@@ -82,6 +83,7 @@ const struct cli_verb cli_verb_create = {
     .options = create_options,
     .n_options = sizeof create_options / sizeof create_options[0],
     .formats = CLI_TABLE | CLI_NAMES | CLI_STRUCTURED,
+    .uses_namespace = CLI_ALL,
     .run = run_create,
 };
 
@@ -117,13 +119,16 @@ const struct cli_verb cli_verb_delete = {
     .options = options,
     .n_options = N_OPTIONS,
     .formats = CLI_TABLE | CLI_NAMES | CLI_STRUCTURED,
+    .refuses_namespace = "tenant|tenants",
+    .why_no_namespace = "this deletes the whole tenant; `edit tenant` removes a namespace from it",
     .run = run_delete,
 };
 
 /* --- suspend and resume ----------------------------------------------------------------------- */
 
 /* The patch says all that is meant, whatever else was changed. */
-static enum cli_exit patch_tenant(struct cli *cli, const char *patch, const char *done)
+static enum cli_exit patch_tenant(struct cli *cli, const char *patch, const char *done,
+				  const char *why_unchanged)
 {
 	const char *name = tenant_of(cli);
 	struct shk_buf text = {0};
@@ -141,6 +146,7 @@ static enum cli_exit patch_tenant(struct cli *cli, const char *patch, const char
 		     .body = &text,
 		     .object = shk_arena_printf(&cli->arena, "tenant/%s", name),
 		     .done = done,
+		     .why_unchanged = why_unchanged,
 		 });
 	shk_buf_fini(&text);
 	return exit;
@@ -149,12 +155,14 @@ static enum cli_exit patch_tenant(struct cli *cli, const char *patch, const char
 static enum cli_exit run_suspend(struct cli *cli)
 {
 	return patch_tenant(cli, "{\"spec\":{\"suspended\":true}}",
-			    "suspended: no new GPU pods; running pods are not affected");
+			    "suspended: no new GPU pods; running pods are not affected",
+			    "it is suspended already");
 }
 
 static enum cli_exit run_resume(struct cli *cli)
 {
-	return patch_tenant(cli, "{\"spec\":{\"suspended\":null}}", "resumed");
+	return patch_tenant(cli, "{\"spec\":{\"suspended\":null}}", "resumed",
+			    "it is not suspended");
 }
 
 const struct cli_verb cli_verb_suspend = {
@@ -165,6 +173,8 @@ const struct cli_verb cli_verb_suspend = {
     .options = options,
     .n_options = N_OPTIONS,
     .formats = CLI_TABLE | CLI_NAMES | CLI_STRUCTURED,
+    .refuses_namespace = CLI_ALL,
+    .why_no_namespace = "suspend stops the whole tenant",
     .run = run_suspend,
 };
 
@@ -176,5 +186,7 @@ const struct cli_verb cli_verb_resume = {
     .options = options,
     .n_options = N_OPTIONS,
     .formats = CLI_TABLE | CLI_NAMES | CLI_STRUCTURED,
+    .refuses_namespace = CLI_ALL,
+    .why_no_namespace = "resume concerns the whole tenant",
     .run = run_resume,
 };

@@ -47,23 +47,43 @@ enum cli_format {
 #define CLI_TABLES     (CLI_TABLE | CLI_WIDE | CLI_NAMES | CLI_CSV | CLI_MARKDOWN)
 #define CLI_STRUCTURED (CLI_JSON | CLI_YAML)
 
+/* A form of a verb is what its first word selects, as in "set budget", or a flag, as in "apply
+ * --prune". A list of forms has spaces between the forms, and '|' between the spellings of one:
+ * "nodes|node pods|pod". NULL lists no form. */
+#define CLI_ALL "*"
+
+/* What it means if an option is given with several values. */
+enum cli_repeat {
+	CLI_ONCE, /* They are refused. */
+	CLI_MANY, /* Each one counts. */
+	CLI_LAST, /* The last one counts, so that a command line overrides a shell alias. */
+};
+
 struct cli_option {
 	const char *name;  /* without the dashes */
 	char letter;       /* 0: none */
 	const char *value; /* what it takes, for help; NULL: a switch */
 	const char *help;
+	const char *forms; /* These take it, and the others refuse it. */
+	enum cli_repeat repeat;
 };
 
 struct cli;
 
 struct cli_verb {
 	const char *name;
-	const char *arguments; /* for help: "tenants|quotas [NAME]" */
-	const char *summary;   /* one line */
-	const char *more;      /* further lines of its help, or NULL */
-	const char *examples;  /* one command a line, without the program's name */
+	const char *arguments;  /* for help: "tenants|quotas [NAME]" */
+	const char *summary;    /* one line */
+	const char *more;       /* further lines of its help, or NULL */
+	const char *more_forms; /* If set, those lines are only about these forms. */
+	const char *examples;   /* one command a line, without the program's name */
 	const struct cli_option *options;
 	size_t n_options;
+	/* The forms that are in neither list warn that -n has no effect. */
+	const char *uses_namespace;
+	const char *refuses_namespace;
+	const char *why_no_namespace; /* It completes the refusal. */
+	bool runs_kubectl;            /* It uses --context even if the way to shikirid does not. */
 	unsigned formats; /* enum cli_format it can print; the lowest bit is the default */
 	enum cli_exit (*run)(struct cli *cli);
 };
@@ -73,6 +93,7 @@ struct cli_door;
 struct cli_given {
 	const struct cli_option *option;
 	const char *value; /* "" for a switch */
+	bool is_reported;  /* A warning has said that it had no effect. */
 };
 
 struct cli {
@@ -125,9 +146,29 @@ bool cli_has(const struct cli *cli, const char *option);
 /* All values of a repeatable option in order. */
 const char **cli_values(struct cli *cli, const char *option, size_t *ret_n);
 
+/* The command as it was typed, but with this value for the option, for the user to paste. */
+const char *cli_command_with(struct cli *cli, const char *option, const char *value);
+
 /* The pod that a word names: "ns/name", or a name with -n. false: neither. */
 bool cli_find_pod(struct cli *cli, const char *word, const char **ret_namespace,
 		  const char **ret_name);
+
+/* --- forms.c --------------------------------------------------------------------------------- */
+
+/* Whether the command line is one of these forms. Without a first word, it can become any. */
+bool cli_may_be(const struct cli *cli, const char *forms);
+/* Whether the help and the completion offer the option for the words that were typed. */
+bool cli_offers(const struct cli *cli, const struct cli_option *option);
+/* Returns text such as "set quota and set subtenants". */
+const char *cli_name_forms(struct cli *cli, const char *forms);
+/* Refuses what the declarations do not allow. It runs before the verb, so nothing was sent. */
+enum cli_exit cli_check_options(struct cli *cli);
+/* Warns once that the option had no effect, if it was given. */
+void cli_no_effect(const struct cli *cli, const char *option, const char *why);
+/* Whether a value of -n can be meant as the command's scope, unlike NULL and shikirid's own. */
+bool cli_is_scope(const char *namespace_);
+/* The namespace that a list is filtered by, or NULL. */
+const char *cli_namespace_filter(const struct cli *cli);
 
 /* --- help.c ---------------------------------------------------------------------------------- */
 
@@ -139,7 +180,8 @@ struct cli_heading {
 
 void cli_help(struct cli *cli, const struct cli_verb *const *verbs, size_t n_verbs,
 	      const struct cli_heading *headings);
-void cli_help_verb(struct cli *cli, const struct cli_verb *verb);
+/* Prints the help of cli->verb, or of the form that cli->words select. */
+void cli_help_verb(struct cli *cli);
 
 /* --- output.c -------------------------------------------------------------------------------- */
 

@@ -13,15 +13,17 @@ struct cli_call {
 	const char *path;         /* from the root, escaped, with its query */
 	const char *content_type; /* NULL: no body */
 	const struct shk_buf *body;
-	const char *if_match; /* NULL: whatever there is, or nothing */
-	FILE *download;       /* receives the body of a 200, of any size; or NULL */
-	bool is_long;         /* it grows with the ledger, so the default timeout does not apply */
+	const char *if_match;   /* NULL: whatever there is, or nothing */
+	FILE *download;         /* receives the body of a 200, of any size; or NULL */
+	bool *ret_is_unchanged; /* If set, it learns whether a write stored nothing. */
+	bool is_long; /* it grows with the ledger, so the default timeout does not apply */
 };
 
 struct cli_reply {
 	long status;
 	struct shk_buf body;
 	const char *leader; /* the pod that a standby referred to, or NULL */
+	bool is_unchanged;
 	long retry_after_s; /* 0: the reply does not say */
 };
 

@@ -200,8 +200,11 @@ static void offer_options(struct completion *c)
 {
 	const struct cli_option *option;
 
-	for (size_t i = 0; (option = cli_option_at(c->cli->verb, i)) != NULL; i++)
-		offer(c, shk_arena_printf(&c->cli->arena, "--%s", option->name), option->help);
+	for (size_t i = 0; (option = cli_option_at(c->cli->verb, i)) != NULL; i++) {
+		if (cli_offers(c->cli, option))
+			offer(c, shk_arena_printf(&c->cli->arena, "--%s", option->name),
+			      option->help);
+	}
 }
 
 /* Whether a word fits what the help has in its place; what is in capitals stands for anything. */

@@ -1,44 +1,32 @@
-#include "client.h"
+#include "objects.h"
 #include "verbs.h"
 
-static const struct cli_option options[] = {
-    {"reason", 0, "TEXT", "Record this reason in the audit log"},
-};
+static const struct cli_option options[] = {CLI_REASON};
 
-static enum cli_exit change(struct cli *cli, const char *action, const char *done)
+static enum cli_exit change(struct cli *cli, const char *action, const char *done,
+			    const char *why_unchanged)
 {
-	const char *reason = cli_value(cli, "reason");
-	const struct shk_value *node = NULL;
-
 	if (cli->n_words != 1)
 		return cli_usage("%s takes one node", cli->verb->name);
-
-	struct cli_call call = {
-	    .method = "POST",
-	    .path = shk_arena_printf(
-		&cli->arena, CLI_API "/nodes/%s:%s%s%s", cli_escape(cli, cli->words[0]), action,
-		reason ? "?reason=" : "", reason ? cli_escape(cli, reason) : ""),
-	};
-	enum cli_exit exit = cli_request_value(cli, &call, &node);
-
-	if (exit != CLI_OK)
-		return exit;
-	if (cli->format & CLI_STRUCTURED)
-		cli_print_value(cli, node);
-	else
-		shk_buf_printf(&cli->out, "node/%s%s\n", cli->words[0],
-			       cli->format == CLI_NAMES ? "" : done);
-	return CLI_OK;
+	return cli_change(cli,
+			  &(struct cli_change){
+			      .method = "POST",
+			      .path = shk_arena_printf(&cli->arena, "nodes/%s:%s",
+						       cli_escape(cli, cli->words[0]), action),
+			      .object = shk_arena_printf(&cli->arena, "node/%s", cli->words[0]),
+			      .done = done,
+			      .why_unchanged = why_unchanged,
+			  });
 }
 
 static enum cli_exit run_cordon(struct cli *cli)
 {
-	return change(cli, "cordon-gpu", " cordoned: no new GPU pods");
+	return change(cli, "cordon-gpu", "cordoned: no new GPU pods", "it is cordoned already");
 }
 
 static enum cli_exit run_uncordon(struct cli *cli)
 {
-	return change(cli, "uncordon-gpu", " uncordoned");
+	return change(cli, "uncordon-gpu", "uncordoned", "shikiri has not cordoned it");
 }
 
 const struct cli_verb cli_verb_cordon = {

@@ -406,5 +406,6 @@ const struct cli_verb cli_verb_describe = {
     .examples = "describe node gpu-01\n"
 		"describe tenant vision",
     .formats = CLI_TABLE | CLI_STRUCTURED,
+    .uses_namespace = "pod|pods",
     .run = run,
 };

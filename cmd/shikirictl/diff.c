@@ -3,9 +3,10 @@
 #include "verbs.h"
 
 static const struct cli_option options[] = {
-    {"filename", 'f', "FILE", "Compare the documents in FILE, or - for stdin (repeatable)"},
-    {"recursive", 'R', NULL, "Also read the subdirectories of a directory given with -f"},
-    {"prune", 0, NULL, "Also show what apply --prune would delete"},
+    {"filename", 'f', "FILE", "Compare the documents in FILE, or - for stdin", CLI_ALL, CLI_MANY},
+    {"recursive", 'R', NULL, "Also read the subdirectories of a directory given with -f", CLI_ALL,
+     CLI_ONCE},
+    {"prune", 0, NULL, "Also show what apply --prune would delete", CLI_ALL, CLI_ONCE},
 };
 
 static void print_update(void *to, const struct cli_difference *difference)

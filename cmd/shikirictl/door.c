@@ -119,6 +119,24 @@ static enum cli_exit go_to_cluster(struct cli *cli, struct cli_door *door)
 	return exit;
 }
 
+/* Plain HTTP carries no credentials, so nothing ties the server to the context's cluster. */
+static enum cli_exit check_plain(const struct cli *cli, const struct cli_door *door)
+{
+	static const char *const unused[] = {"context", "ca", "cert", "key"};
+
+	if (cli_has(cli, "token-file"))
+		return cli_usage("a token is sent over https:// only, not to %s", door->server);
+	if (cli->verb->runs_kubectl)
+		return CLI_OK;
+	if (cli_has(cli, "context") && !cli_has(cli, "server"))
+		return cli_usage("SHIKIRI_SERVER is %s, which would override --context; unset the "
+				 "variable, or remove the flag",
+				 door->server);
+	for (size_t i = 0; i < sizeof unused / sizeof unused[0]; i++)
+		cli_no_effect(cli, unused[i], "the server's URL begins with http://");
+	return CLI_OK;
+}
+
 static enum cli_exit go_to_server(struct cli *cli, struct cli_door *door)
 {
 	struct cli_url url;
@@ -130,11 +148,7 @@ static enum cli_exit go_to_server(struct cli *cli, struct cli_door *door)
 	door->address = door->server;
 	door->is_https = url.is_https;
 	door->is_loopback = url.is_loopback;
-	if (url.is_https)
-		return identify(cli, door);
-	if (cli_has(cli, "token-file"))
-		return cli_usage("a token is sent over https:// only, not to %s", door->server);
-	return CLI_OK;
+	return url.is_https ? identify(cli, door) : check_plain(cli, door);
 }
 
 enum cli_exit cli_door_open(struct cli *cli)
@@ -145,6 +159,8 @@ enum cli_exit cli_door_open(struct cli *cli)
 		return door->exit;
 	door = cli->door = SHK_NEW(&cli->arena, struct cli_door);
 	door->server = named_server(cli);
+	if (!cli_has(cli, "cert"))
+		cli_no_effect(cli, "key", "--cert is missing");
 	if (cli_door_leads_to_cluster(cli)) {
 		door->exit = go_to_cluster(cli, door);
 	} else {

@@ -203,5 +203,6 @@ const struct cli_verb cli_verb_explain = {
     .examples = "explain pod vision-train/sweep-0\n"
 		"explain reason QuotaCeiling",
     .formats = CLI_TABLES | CLI_STRUCTURED,
+    .uses_namespace = "pod",
     .run = run,
 };

@@ -11,11 +11,12 @@
 #include "verbs.h"
 
 static const struct cli_option options[] = {
-    {"filename", 'f', "FILE", "Read FILE, or - for stdin"},
-    {"recursive", 'R', NULL, "Also read the subdirectories of a directory given with -f"},
-    {"snapshot", 0, "FILE", "For mig-config: read the nodes from this cluster snapshot"},
-    {"layout", 0, "NAME", "For mig-config: import only this layout (repeatable)"},
-    {"device-id", 0, "ID", "For mig-config: a GPU's PCI ID, as in [PRODUCT=]0x233010DE"},
+    {"filename", 'f', "FILE", "Read FILE, or - for stdin", CLI_ALL, CLI_MANY},
+    {"recursive", 'R', NULL, "Also read the subdirectories of a directory given with -f", CLI_ALL,
+     CLI_ONCE},
+    {"snapshot", 0, "FILE", "Read the nodes from this cluster snapshot", "mig-config", CLI_MANY},
+    {"layout", 0, "NAME", "Import only this layout", "mig-config", CLI_MANY},
+    {"device-id", 0, "ID", "A GPU's PCI ID, as in [PRODUCT=]0x233010DE", "mig-config", CLI_MANY},
 };
 
 static void put_limit(struct shk_json *json, const struct cli_limit *limit)
@@ -68,6 +69,15 @@ static enum cli_exit print(struct cli *cli, struct cli_limits *limits)
 	return exit;
 }
 
+static bool has_quota_in(const struct shk_cluster *cluster, const char *namespace_)
+{
+	for (size_t i = 0; i < cluster->n_resource_quotas; i++) {
+		if (shk_str_equals(cluster->resource_quotas[i].namespace_, namespace_))
+			return true;
+	}
+	return false;
+}
+
 static enum cli_exit import_quotas(struct cli *cli)
 {
 	const char *namespace_ = cli_value(cli, "namespace");
@@ -89,6 +99,8 @@ static enum cli_exit import_quotas(struct cli *cli)
 		exit = cli_limits_collect(cli, &cluster, &limits);
 	if (exit != CLI_OK)
 		return exit;
+	if (!has_quota_in(&cluster, namespace_))
+		cli_no_effect(cli, "namespace", "the ResourceQuotas name their own namespaces");
 	for (size_t i = 0; i < cluster.n_hints; i++)
 		cli_say("warning: skipped %s, which limits GPUs (%s); add its limits to the "
 			"tenants yourself",
@@ -109,8 +121,6 @@ static enum cli_exit run(struct cli *cli)
 	if (strcmp(what, "resourcequotas") != 0)
 		return cli_usage("expected `%s import resourcequotas|mig-config -f FILE`",
 				 CLI_NAME);
-	if (cli_has(cli, "snapshot") || cli_has(cli, "layout") || cli_has(cli, "device-id"))
-		return cli_usage("--snapshot, --layout and --device-id are for import mig-config");
 	return import_quotas(cli);
 }
 
@@ -125,5 +135,6 @@ const struct cli_verb cli_verb_import = {
     .options = options,
     .n_options = sizeof options / sizeof options[0],
     .formats = CLI_STRUCTURED | CLI_NAMES,
+    .uses_namespace = "resourcequotas",
     .run = run,
 };

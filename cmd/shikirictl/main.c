@@ -116,11 +116,12 @@ static enum cli_exit run_without_verb(struct cli *cli, const char *name, int arg
 		return CLI_OK;
 	}
 
-	const struct cli_verb *verb = find_verb(cli->words[0]);
-
-	if (!verb)
+	cli->verb = find_verb(cli->words[0]);
+	if (!cli->verb)
 		return unknown_verb(cli->words[0]);
-	cli_help_verb(cli, verb);
+	cli->words++;
+	cli->n_words--;
+	cli_help_verb(cli);
 	return CLI_OK;
 }
 
@@ -140,14 +141,16 @@ static enum cli_exit run(struct cli *cli, int argc, char **argv)
 	if (exit != CLI_OK)
 		return exit;
 	if (cli_has(cli, "help")) {
-		cli_help_verb(cli, cli->verb);
+		cli_help_verb(cli);
 		return CLI_OK;
 	}
 	if (cli_has(cli, "version")) {
 		print_version(cli);
 		return CLI_OK;
 	}
-	exit = cli_settle_output(cli);
+	exit = cli_check_options(cli);
+	if (exit == CLI_OK)
+		exit = cli_settle_output(cli);
 	if (exit != CLI_OK)
 		return exit;
 	return cli->verb->run(cli);

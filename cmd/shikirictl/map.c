@@ -14,7 +14,7 @@
 #define OTHERS_CELL  '?' /* of tenants that no letter was left for */
 
 static const struct cli_option options[] = {
-    {"node", 0, "NODE", "Show only this node"},
+    {"node", 0, "NODE", "Show only this node", CLI_ALL, CLI_ONCE},
 };
 
 /* Who stands for which letter and colour. */

@@ -7,7 +7,7 @@
 #include "verbs.h"
 
 static const struct cli_option options[] = {
-    {"to", 0, "TENANT", "Move the namespace to this tenant"},
+    {"to", 0, "TENANT", "Move the namespace to this tenant", CLI_ALL, CLI_ONCE},
     CLI_REASON,
     CLI_DRY_RUN,
 };
@@ -42,10 +42,10 @@ static void put_namespaces(struct shk_json *json, const struct shk_value *tenant
 	for (size_t i = 0; i < shk_value_size(list); i++) {
 		const char *name = shk_value_string(shk_value_at(list, i));
 
-		if (!shk_str_equals(name, namespace_))
+		if (is_target || !shk_str_equals(name, namespace_))
 			shk_json_string(json, NULL, name);
 	}
-	if (is_target)
+	if (is_target && !names(tenant, namespace_))
 		shk_json_string(json, NULL, namespace_);
 	shk_json_array_end(json);
 }
@@ -117,6 +117,9 @@ static enum cli_exit move(struct cli *cli, const char *namespace_)
 			     .object = shk_arena_printf(&cli->arena, "namespace/%s", namespace_),
 			     .done = shk_arena_printf(
 				 &cli->arena, "moved to tenant/%s; running pods move too", to),
+			     .why_unchanged =
+				 shk_arena_printf(&cli->arena, "tenant/%s has it already", to),
+			     .based_on = tenants,
 			 });
 	} else {
 		cli_say("error: there is no tenant \"%s\"", to);
@@ -143,5 +146,7 @@ const struct cli_verb cli_verb_move = {
     .options = options,
     .n_options = sizeof options / sizeof options[0],
     .formats = CLI_TABLE | CLI_NAMES | CLI_STRUCTURED,
+    .refuses_namespace = CLI_ALL,
+    .why_no_namespace = "name one namespace, as in `move namespace NS --to TENANT`",
     .run = run,
 };

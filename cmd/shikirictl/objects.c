@@ -2,6 +2,7 @@
 
 #include <strings.h>
 
+#include "shikiri/base/units.h"
 #include "shikiri/core/document_kinds.h"
 
 static const struct cli_kind kinds[] = {
@@ -42,44 +43,78 @@ const struct cli_kind *cli_kind_at(size_t i)
 	return i < N_KINDS ? &kinds[i] : NULL;
 }
 
-static const char *query_of(struct cli *cli)
+/* All documents take their versions from one counter. */
+static int64_t newest_version(const struct shk_value *list)
 {
-	const char *reason = cli_value(cli, "reason");
-	const char *dry_run = cli_has(cli, "dry-run") ? "dryRun=All" : "";
+	const struct shk_value *items = shk_value_get(list, "items");
+	int64_t newest = 0;
 
-	if (!reason)
-		return shk_arena_printf(&cli->arena, "%s%s", dry_run[0] ? "?" : "", dry_run);
-	return shk_arena_printf(&cli->arena, "?reason=%s%s%s", cli_escape(cli, reason),
-				dry_run[0] ? "&" : "", dry_run);
+	for (size_t i = 0; i < shk_value_size(items); i++) {
+		const char *text =
+		    shk_value_string_at(shk_value_at(items, i), "metadata.resourceVersion");
+		int64_t version = 0;
+
+		if (shk_quantity_integer(shk_sv(text), &version))
+			newest = shk_max(newest, version);
+	}
+	return newest;
 }
 
-static void print(struct cli *cli, const struct cli_change *change, const struct shk_value *answer)
+static const char *path_of(struct cli *cli, const struct cli_change *change)
 {
-	if (cli->format & CLI_STRUCTURED)
-		cli_print_value(cli, answer);
-	else if (cli->format == CLI_NAMES)
+	const char *reason = cli_value(cli, "reason");
+	const char *query = "";
+
+	if (reason)
+		query = shk_arena_printf(&cli->arena, "&reason=%s", cli_escape(cli, reason));
+	if (cli_has(cli, "dry-run"))
+		query = shk_arena_printf(&cli->arena, "%s&dryRun=All", query);
+	if (change->based_on)
+		query = shk_arena_printf(&cli->arena, "%s&unchangedSince=%lld", query,
+					 (long long)newest_version(change->based_on));
+	return shk_arena_printf(&cli->arena, CLI_API "/%s%s%s", change->path, *query ? "?" : "",
+				*query ? query + 1 : "");
+}
+
+void cli_print_change(struct cli *cli, const struct cli_change *change,
+		      const struct shk_value *answer, bool is_unchanged)
+{
+	const char *why =
+	    change->why_unchanged ? change->why_unchanged : "it has these values already";
+	const char *result =
+	    is_unchanged ? shk_arena_printf(&cli->arena, "unchanged: %s", why) : change->done;
+
+	if (cli->format == CLI_TABLE) {
+		shk_buf_printf(&cli->out, "%s %s%s\n", change->object, result,
+			       cli_has(cli, "dry-run") ? " (dry run)" : "");
+		return;
+	}
+	if (is_unchanged)
+		cli_say("note: %s %s", change->object, result);
+	if (cli->format == CLI_NAMES)
 		shk_buf_printf(&cli->out, "%s\n", change->object);
 	else
-		shk_buf_printf(&cli->out, "%s %s%s\n", change->object, change->done,
-			       cli_has(cli, "dry-run") ? " (dry run)" : "");
+		cli_print_value(cli, answer);
 }
 
 enum cli_exit cli_change(struct cli *cli, const struct cli_change *change)
 {
 	const struct shk_value *answer = NULL;
+	bool is_unchanged = false;
 	const struct cli_call call = {
 	    .method = change->method,
-	    .path = shk_arena_printf(&cli->arena, CLI_API "/%s%s", change->path, query_of(cli)),
+	    .path = path_of(cli, change),
 	    .content_type = change->content_type,
 	    .body = change->body,
 	    .if_match = change->if_match,
+	    .ret_is_unchanged = &is_unchanged,
 	};
 	enum cli_exit exit = cli_request_value(cli, &call, &answer);
 
 	if (exit != CLI_OK)
 		return exit;
 	cli_tell_warnings(cli, answer);
-	print(cli, change, answer);
+	cli_print_change(cli, change, answer, is_unchanged);
 	if (change->ret_answer)
 		*change->ret_answer = answer;
 	return CLI_OK;

@@ -8,11 +8,12 @@
 /* Options of every verb that changes something. */
 #define CLI_REASON                                                                                 \
 	{                                                                                          \
-		"reason", 0, "TEXT", "Record this reason in the audit log"                         \
+		"reason", 0, "TEXT", "Record this reason in the audit log", CLI_ALL, CLI_ONCE      \
 	}
 #define CLI_DRY_RUN                                                                                \
 	{                                                                                          \
-		"dry-run", 0, NULL, "Show what would change without changing it"                   \
+		"dry-run", 0, NULL, "Show what would change without changing it", CLI_ALL,         \
+		    CLI_ONCE                                                                       \
 	}
 
 struct cli_kind {
@@ -38,12 +39,20 @@ struct cli_change {
 	const struct shk_buf *body; /* NULL: none */
 	const char *object;         /* "tenant/vision" */
 	const char *done;           /* "deleted" */
+	const char
+	    *why_unchanged; /* It is said instead if nothing was stored. NULL is a default. */
+	/* If set, the change fails if what it depends on is newer than the items of this list. */
+	const struct shk_value *based_on;
 	/* Unless it is NULL, this receives the response, which is in the CLI's arena. */
 	const struct shk_value **ret_answer;
 };
 
 /* Makes the change with --reason and --dry-run, and tells it with what the daemon warns of. */
 enum cli_exit cli_change(struct cli *cli, const struct cli_change *change);
+
+/* Prints the result of a change that was made, as cli_change does. */
+void cli_print_change(struct cli *cli, const struct cli_change *change,
+		      const struct shk_value *answer, bool is_unchanged);
 
 /* apply.c: the documents of every -f, all or nothing, with --prune; tells what the daemon warns
  * of. ret_answer has their changes. */

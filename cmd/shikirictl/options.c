@@ -4,24 +4,30 @@
 #include <sys/ioctl.h>
 #include <unistd.h>
 
+#include "shikiri/base/shell.h"
+
 #include "cli.h"
 
 const struct cli_option cli_global_options[] = {
-    {"server", 0, "URL", "Admin API. Default: SHIKIRI_SERVER, 127.0.0.1:8444, or kubeconfig"},
-    {"context", 0, "NAME", "Use this kubeconfig context. Default: the current context"},
-    {"token-file", 0, "FILE", "Send the bearer token in FILE (https:// only)"},
-    {"ca", 0, "FILE", "Verify shikirid's certificate with this CA"},
-    {"cert", 0, "FILE", "Authenticate with this client certificate"},
-    {"key", 0, "FILE", "Private key of the client certificate"},
-    {"namespace", 'n', "NAMESPACE", "Use this namespace for lists and dry runs"},
-    {"all-namespaces", 'A', NULL, "List across all namespaces (the default)"},
-    {"output", 'o', "FORMAT", "Print as table, wide, json, yaml, name, csv or markdown"},
-    {"no-headers", 0, NULL, "Omit table headers"},
-    {"color", 0, "WHEN", "Use color: auto, always or never. NO_COLOR is honored"},
-    {"timeout", 0, "DURATION",
-     "Limit each request. Default: 30s; none for ledger, usage and waste"},
-    {"help", 'h', NULL, "Show help for the command"},
-    {"version", 0, NULL, "Print the version"},
+    {"server", 0, "URL", "Admin API. Default: SHIKIRI_SERVER, 127.0.0.1:8444, or kubeconfig",
+     CLI_ALL, CLI_LAST},
+    {"context", 0, "NAME", "Use this kubeconfig context. Default: the current context", CLI_ALL,
+     CLI_LAST},
+    {"token-file", 0, "FILE", "Send the bearer token in FILE (https:// only)", CLI_ALL, CLI_LAST},
+    {"ca", 0, "FILE", "Verify shikirid's certificate with this CA", CLI_ALL, CLI_LAST},
+    {"cert", 0, "FILE", "Authenticate with this client certificate", CLI_ALL, CLI_LAST},
+    {"key", 0, "FILE", "Private key of the client certificate", CLI_ALL, CLI_LAST},
+    {"namespace", 'n', "NAMESPACE", "Use this namespace for lists and dry runs", CLI_ALL, CLI_LAST},
+    {"all-namespaces", 'A', NULL, "List across all namespaces (the default)", CLI_ALL, CLI_LAST},
+    {"output", 'o', "FORMAT", "Print as table, wide, json, yaml, name, csv or markdown", CLI_ALL,
+     CLI_LAST},
+    {"no-headers", 0, NULL, "Omit table headers", CLI_ALL, CLI_LAST},
+    {"color", 0, "WHEN", "Use color: auto, always or never. NO_COLOR is honored", CLI_ALL,
+     CLI_LAST},
+    {"timeout", 0, "DURATION", "Limit each request. Default: 30s; none for ledger, usage and waste",
+     CLI_ALL, CLI_LAST},
+    {"help", 'h', NULL, "Show help for the command", CLI_ALL, CLI_LAST},
+    {"version", 0, NULL, "Print the version", CLI_ALL, CLI_LAST},
 };
 const size_t cli_n_global_options = sizeof cli_global_options / sizeof cli_global_options[0];
 
@@ -149,6 +155,11 @@ static enum cli_exit take(struct cli *cli, const struct cli_option *option, stru
 		if (cursor->at + 1 >= cursor->argc)
 			return cli_usage("--%s needs a value: %s", option->name, option->value);
 		inline_value = cursor->argv[++cursor->at];
+		/* An empty shell variable must not make --dry-run the value. */
+		if (shk_str_starts(inline_value, "--") &&
+		    find_long(cli->verb, inline_value + 2, strcspn(inline_value + 2, "=")))
+			return cli_usage("--%s needs a value, but %s follows it", option->name,
+					 inline_value);
 	}
 	if (inline_value[0] == '\0')
 		return cli_usage("--%s has an empty value", option->name);
@@ -254,6 +265,34 @@ const char **cli_values(struct cli *cli, const char *option, size_t *ret_n)
 	}
 	*ret_n = n;
 	return values;
+}
+
+static void put_word(struct cli *cli, const char *word, const char *placeholder,
+		     struct shk_buf *line)
+{
+	shk_buf_printf(line, " %s", shk_shell_word(&cli->arena, word, placeholder));
+}
+
+const char *cli_command_with(struct cli *cli, const char *option, const char *value)
+{
+	struct shk_buf line = {0};
+	const char *copy;
+
+	shk_buf_printf(&line, CLI_NAME " %s", cli->verb->name);
+	for (size_t i = 0; i < cli->n_words; i++)
+		put_word(cli, cli->words[i], "NAME", &line);
+	for (size_t i = 0; i < cli->n_given; i++) {
+		const struct cli_option *given = cli->given[i].option;
+
+		if (shk_str_equals(given->name, option))
+			continue;
+		shk_buf_printf(&line, " --%s", given->name);
+		if (given->value)
+			put_word(cli, cli->given[i].value, given->value, &line);
+	}
+	copy = shk_arena_printf(&cli->arena, "%s --%s %s", line.data, option, value);
+	shk_buf_fini(&line);
+	return copy;
 }
 
 size_t cli_format_names(const struct cli_verb *verb, const char *names[])

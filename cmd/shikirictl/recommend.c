@@ -10,20 +10,18 @@
 #include "shikiri/core/document_check.h"
 #include "verbs.h"
 
-#define MAX_NAMES         5 /* pods in one line */
-#define N_CLUSTER_OPTIONS 3 /* the others are for sharing */
-
+#define MAX_NAMES 5 /* pods in one line */
 static const struct cli_option options[] = {
-    {"snapshot", 0, "FILE", "Run offline against this cluster snapshot (repeatable)"},
-    {"apply", 0, "FILE", "With --snapshot: load tenants and MigPools (repeatable)"},
-    {"policy", 0, "FILE", "With --snapshot: use this policy"},
-    {"workload", 0, "TYPE", "For sharing: inference, training or notebook"},
-    {"model", 0, "MODEL", "For sharing: the GPU, as in H100 or A100-40GB"},
-    {"memory", 0, "GIB", "For sharing: the GPU memory that one pod needs"},
-    {"gpu-memory", 0, "GIB", "For sharing: the memory of an unknown GPU model"},
-    {"untrusted", 0, NULL, "For sharing: other pods on the GPU are not trusted"},
-    {"slo", 0, NULL, "For sharing: the workload has a latency objective"},
-    {"mig-strategy", 0, "NAME", "For sharing: the cluster's MIG strategy, mixed or single"},
+    {"snapshot", 0, "FILE", "Run offline against this cluster snapshot", "layout preset", CLI_MANY},
+    {"apply", 0, "FILE", "With --snapshot: load tenants and MigPools", "layout preset", CLI_MANY},
+    {"policy", 0, "FILE", "With --snapshot: use this policy", "layout preset", CLI_ONCE},
+    {"workload", 0, "TYPE", "One of inference, training and notebook", "sharing", CLI_ONCE},
+    {"model", 0, "MODEL", "The GPU, as in H100 or A100-40GB", "sharing", CLI_ONCE},
+    {"memory", 0, "GIB", "The GPU memory that one pod needs", "sharing", CLI_ONCE},
+    {"gpu-memory", 0, "GIB", "The memory of an unknown GPU model", "sharing", CLI_ONCE},
+    {"untrusted", 0, NULL, "Other pods on the GPU are not trusted", "sharing", CLI_ONCE},
+    {"slo", 0, NULL, "The workload has a latency objective", "sharing", CLI_ONCE},
+    {"mig-strategy", 0, "NAME", "The cluster's MIG strategy, mixed or single", "sharing", CLI_ONCE},
 };
 
 static void print_pods(struct cli *cli, const char *title, const struct shk_value *pods)
@@ -237,11 +235,6 @@ static enum cli_exit run(struct cli *cli)
 
 	if (!is_sharing && strcmp(what, "layout") != 0 && strcmp(what, "preset") != 0)
 		return cli_usage("expected `%s recommend layout|preset|sharing`", CLI_NAME);
-	for (size_t i = 0; i < sizeof options / sizeof options[0]; i++) {
-		if (cli_has(cli, options[i].name) && is_sharing != (i >= N_CLUSTER_OPTIONS))
-			return cli_usage("--%s does not apply to recommend %s", options[i].name,
-					 what);
-	}
 	if (!cli_has(cli, "snapshot") && (cli_has(cli, "apply") || cli_has(cli, "policy")))
 		return cli_usage("--apply and --policy need --snapshot");
 	if (is_sharing)

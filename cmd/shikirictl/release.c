@@ -6,8 +6,8 @@
 #include "verbs.h"
 
 static const struct cli_option options[] = {
-    {"reason", 0, "TEXT", "Record this reason in the audit log (required)"},
-    {"dry-run", 0, NULL, "Check the request without carrying it out"},
+    {"reason", 0, "TEXT", "Record this reason in the audit log (required)", CLI_ALL, CLI_ONCE},
+    {"dry-run", 0, NULL, "Check the request without carrying it out", CLI_ALL, CLI_ONCE},
 };
 
 /* action is the verb's name, too. */
@@ -100,8 +100,14 @@ static enum cli_exit run_evict(struct cli *cli)
 	enum cli_exit exit = demand_reason(cli);
 
 	uid = cli->words[0];
-	if (exit == CLI_OK && cli_find_pod(cli, uid, &namespace_, &name))
+	if (exit == CLI_OK && cli_find_pod(cli, uid, &namespace_, &name)) {
+		const char *scope = cli_value(cli, "namespace");
+
+		if (cli_is_scope(scope) && !shk_str_equals(scope, namespace_))
+			return cli_usage("--namespace (-n) is %s, but the pod is in %s", scope,
+					 namespace_);
 		exit = find_uid(cli, namespace_, name, &uid);
+	}
 	return exit == CLI_OK ? act(cli, uid, "evicted") : exit;
 }
 
@@ -129,5 +135,6 @@ const struct cli_verb cli_verb_evict = {
     .options = options,
     .n_options = sizeof options / sizeof options[0],
     .formats = CLI_TABLE | CLI_NAMES | CLI_STRUCTURED,
+    .uses_namespace = CLI_ALL,
     .run = run_evict,
 };

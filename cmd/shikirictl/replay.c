@@ -9,7 +9,7 @@
 #define N(array) (sizeof(array) / sizeof(array)[0])
 
 static const struct cli_option options[] = {
-    {"policy", 0, "FILE", "Replay with this policy instead of the original one"},
+    {"policy", 0, "FILE", "Replay with this policy instead of the original one", CLI_ALL, CLI_ONCE},
 };
 
 static enum cli_exit ask(struct cli *cli, const char *decision, const struct shk_value **ret_answer)

@@ -5,42 +5,52 @@
 #include "shikiri/wire/json.h"
 
 #include "objects.h"
-#include "verbs.h"
+#include "set.h"
 
-/* Writes the field's new value into an object that is open already. */
-typedef void (*field_writer)(struct cli *cli, const struct shk_value *now, const char *field,
-			     struct shk_json *json);
+/* One field of the tenant's spec that a command edits. */
+struct edit {
+	struct cli *cli;
+	const char *field;
+	const struct shk_value *now; /* It is the field's stored value. */
+	struct shk_json json;        /* The field's new value goes into this open object. */
+	const char *why_unchanged;
+};
+
+typedef enum cli_exit (*field_writer)(struct edit *edit);
 
 static enum cli_exit change_field(struct cli *cli, const char *field, field_writer write)
 {
 	const char *path =
 	    shk_arena_printf(&cli->arena, "tenants/%s", cli_escape(cli, cli->words[1]));
+	struct edit edit = {.cli = cli, .field = field};
 	const struct shk_value *tenant = NULL;
 	struct shk_buf text = {0};
-	struct shk_json json;
 	enum cli_exit exit =
 	    cli_get(cli, shk_arena_printf(&cli->arena, CLI_API "/%s", path), &tenant);
 
 	if (exit != CLI_OK)
 		return exit;
-	shk_json_begin(&json, &text);
-	shk_json_object(&json, NULL);
-	shk_json_object(&json, "spec");
-	write(cli, shk_value_get(shk_value_get(tenant, "spec"), field), field, &json);
-	shk_json_object_end(&json);
-	shk_json_object_end(&json);
-	exit = cli_change(
-	    cli,
-	    &(struct cli_change){
-		.method = "PATCH",
-		.path = path,
-		.if_match = shk_arena_printf(
-		    &cli->arena, "\"%s\"", shk_value_string_at(tenant, "metadata.resourceVersion")),
-		.content_type = "application/merge-patch+json",
-		.body = &text,
-		.object = shk_arena_printf(&cli->arena, "tenant/%s", cli->words[1]),
-		.done = shk_arena_printf(&cli->arena, "%s updated", field),
-	    });
+	edit.now = shk_value_get(shk_value_get(tenant, "spec"), field);
+	shk_json_begin(&edit.json, &text);
+	shk_json_object(&edit.json, NULL);
+	shk_json_object(&edit.json, "spec");
+	exit = write(&edit);
+	shk_json_object_end(&edit.json);
+	shk_json_object_end(&edit.json);
+	if (exit == CLI_OK)
+		exit = cli_change(
+		    cli, &(struct cli_change){
+			     .method = "PATCH",
+			     .path = path,
+			     .if_match = shk_arena_printf(
+				 &cli->arena, "\"%s\"",
+				 shk_value_string_at(tenant, "metadata.resourceVersion")),
+			     .content_type = "application/merge-patch+json",
+			     .body = &text,
+			     .object = shk_arena_printf(&cli->arena, "tenant/%s", cli->words[1]),
+			     .done = shk_arena_printf(&cli->arena, "%s updated", field),
+			     .why_unchanged = edit.why_unchanged,
+			 });
 	shk_buf_fini(&text);
 	return exit;
 }
@@ -63,25 +73,40 @@ static bool has_budget_option(const struct cli *cli)
 	return cli_has(cli, "gpu-hours") || cli_has(cli, "cost") || cli_has(cli, "period");
 }
 
+#define NO_BUDGET "there is no budget, so --period needs --gpu-hours or --cost"
+
+static bool is_period_idle(const struct cli *cli, const struct shk_value *budget)
+{
+	return cli_has(cli, "period") && !cli_has(cli, "gpu-hours") && !cli_has(cli, "cost") &&
+	       !shk_value_get(budget, "gpuHours") && !shk_value_get(budget, "cost");
+}
+
 /* An override without a budget keeps an empty one, or else the default's would apply. */
-static void write_budget(struct cli *cli, const struct shk_value *now, const char *field,
-			 struct shk_json *json)
+static void put_budget(struct cli *cli, const struct shk_value *now, struct shk_json *json)
 {
 	const char *hours = limit_of(cli, now, "gpu-hours", "gpuHours");
 	const char *cost = limit_of(cli, now, "cost", "cost");
 	const char *period = limit_of(cli, now, "period", "period");
 
 	if (!hours && !cost && !cli_has(cli, "override")) {
-		shk_json_null(json, field);
+		shk_json_null(json, "budget");
 		return;
 	}
-	shk_json_object(json, field);
+	shk_json_object(json, "budget");
 	shk_json_string(json, "gpuHours", hours);
 	shk_json_string(json, "cost", cost);
 	if (!period)
 		period = "month";
 	shk_json_string(json, "period", hours || cost ? period : NULL);
 	shk_json_object_end(json);
+}
+
+static enum cli_exit write_budget(struct edit *edit)
+{
+	if (is_period_idle(edit->cli, edit->now))
+		edit->why_unchanged = NO_BUDGET;
+	put_budget(edit->cli, edit->now, &edit->json);
+	return CLI_OK;
 }
 
 enum cli_exit cli_set_budget(struct cli *cli)
@@ -93,11 +118,10 @@ enum cli_exit cli_set_budget(struct cli *cli)
 
 /* --- weight ----------------------------------------------------------------------------------- */
 
-static void write_weight(struct cli *cli, const struct shk_value *now, const char *field,
-			 struct shk_json *json)
+static enum cli_exit write_weight(struct edit *edit)
 {
-	(void)now; /* the new value does not depend on it */
-	shk_json_string(json, field, cli_value(cli, "weight"));
+	shk_json_string(&edit->json, "weight", cli_value(edit->cli, "weight"));
+	return CLI_OK;
 }
 
 enum cli_exit cli_set_weight(struct cli *cli)
@@ -156,18 +180,22 @@ static void write_limits(struct cli *cli, const struct shk_value *now, const cha
 	if (cli_has(cli, "ceiling"))
 		write_ceilings(cli, in_effect(cli, now, "quota"), json);
 	if (has_budget_option(cli))
-		write_budget(cli, in_effect(cli, now, "budget"), "budget", json);
+		put_budget(cli, in_effect(cli, now, "budget"), json);
 	if (cli_has(cli, "weight"))
-		write_weight(cli, NULL, "weight", json);
+		shk_json_string(json, "weight", cli_value(cli, "weight"));
 	shk_json_object_end(json);
 }
 
-static void write_subtenants(struct cli *cli, const struct shk_value *now, const char *field,
-			     struct shk_json *json)
+static bool has_division_option(const struct cli *cli)
+{
+	return cli_has(cli, "isolate") || cli_has(cli, "by") || cli_has(cli, "by-label");
+}
+
+static void put_subtenants(struct cli *cli, const struct shk_value *now, struct shk_json *json)
 {
 	const char *name = cli_value(cli, "override");
 
-	shk_json_object(json, field);
+	shk_json_object(json, "subtenants");
 	if (cli_has(cli, "by") || cli_has(cli, "by-label")) {
 		shk_json_string(json, "by", cli_value(cli, "by"));
 		shk_json_string(json, "byLabel", cli_value(cli, "by-label"));
@@ -182,16 +210,42 @@ static void write_subtenants(struct cli *cli, const struct shk_value *now, const
 	shk_json_object_end(json);
 }
 
+/* Returns why the flags about limits have nothing to act on, or NULL. */
+static const char *why_idle(struct cli *cli, const struct shk_value *now)
+{
+	const char *name = cli_value(cli, "override");
+
+	if (is_period_idle(cli, in_effect(cli, now, "budget")))
+		return NO_BUDGET;
+	if (!cli_has(cli, "remove"))
+		return NULL;
+	if (!name)
+		return shk_value_get(now, "default") ? NULL : "its subtenants have no default";
+	if (shk_value_get(shk_value_get(now, "overrides"), name))
+		return NULL;
+	return shk_arena_printf(&cli->arena, "it has no override \"%s\"", name);
+}
+
+static enum cli_exit write_subtenants(struct edit *edit)
+{
+	struct cli *cli = edit->cli;
+	bool sets_more =
+	    has_division_option(cli) || cli_has(cli, "ceiling") || cli_has(cli, "weight");
+
+	edit->why_unchanged = why_idle(cli, edit->now);
+	if (edit->why_unchanged && sets_more && cli_has(cli, "period"))
+		return cli_usage(NO_BUDGET);
+	if (edit->why_unchanged && sets_more)
+		cli_say("warning: --remove had no effect, because %s", edit->why_unchanged);
+	if (!edit->why_unchanged || sets_more)
+		put_subtenants(cli, edit->now, &edit->json);
+	return CLI_OK;
+}
+
 enum cli_exit cli_set_subtenants(struct cli *cli)
 {
 	const char *isolate = cli_value(cli, "isolate");
-	bool divides = isolate || cli_has(cli, "by") || cli_has(cli, "by-label");
 
-	if (cli_has(cli, "guaranteed") || cli_has(cli, "lendable"))
-		return cli_usage("a subtenant has no guarantee: set a --ceiling, or make it a "
-				 "tenant of its own");
-	if (cli_has(cli, "for") || cli_has(cli, "until"))
-		return cli_usage("--for and --until raise only a tenant's own quota");
 	if (cli_has(cli, "unit") != cli_has(cli, "ceiling"))
 		return cli_usage(
 		    "--unit and --ceiling go together, as in --unit gpuEquivalents --ceiling 1");
@@ -200,7 +254,7 @@ enum cli_exit cli_set_subtenants(struct cli *cli)
 	if (cli_has(cli, "remove") && has_limit_option(cli))
 		return cli_usage("--remove cannot be combined with a limit or a weight");
 	if (!cli_has(cli, "remove") && !has_limit_option(cli) &&
-	    (!divides || cli_has(cli, "override")))
+	    (!has_division_option(cli) || cli_has(cli, "override")))
 		return cli_usage("set subtenants needs --by, --by-label, --isolate, --ceiling, "
 				 "--gpu-hours, --cost, --weight or --remove");
 	return change_field(cli, "subtenants", write_subtenants);
@@ -217,37 +271,56 @@ static bool is_among(const char *name, const char *const *names, size_t n)
 	return false;
 }
 
-/* Those that are there and don't go, and those that come. */
-static void put_names(struct cli *cli, const struct shk_value *now, const char *key,
-		      const char *const options[2], struct shk_json *json)
+/* Those that are there and don't go, and those that come. what is "user" or "group". */
+static enum cli_exit put_names(struct edit *edit, const char *what)
 {
-	const struct shk_value *list = shk_value_get(now, key);
+	struct shk_arena *arena = &edit->cli->arena;
+	const char *key = shk_arena_printf(arena, "%ss", what);
+	const struct shk_value *list = shk_value_get(edit->now, key);
+	size_t n = shk_value_size(list);
 	size_t n_come;
 	size_t n_go;
-	const char **come = cli_values(cli, options[0], &n_come);
-	const char **go = cli_values(cli, options[1], &n_go);
+	const char **come = cli_values(edit->cli, shk_arena_printf(arena, "add-%s", what), &n_come);
+	const char **go = cli_values(edit->cli, shk_arena_printf(arena, "remove-%s", what), &n_go);
+	const char **names = SHK_NEW_ARRAY(arena, n + n_come + 1, const char *);
 
-	shk_json_array(json, key);
-	for (size_t i = 0; i < shk_value_size(list); i++) {
-		const char *name = shk_value_string(shk_value_at(list, i));
-
-		if (!is_among(name, go, n_go) && !is_among(name, come, n_come))
-			shk_json_string(json, NULL, name);
+	for (size_t i = 0; i < n; i++)
+		names[i] = shk_value_string(shk_value_at(list, i));
+	for (size_t i = 0; i < n_go; i++) {
+		if (is_among(go[i], come, n_come))
+			return cli_usage("both --add-%s and --remove-%s name \"%s\"", what, what,
+					 go[i]);
+		if (is_among(go[i], names, n))
+			continue;
+		cli_say("warning: the %s \"%s\" is not among the %s; `" CLI_NAME
+			" get tenant %s -o yaml` lists them",
+			what, go[i], edit->field, edit->cli->words[1]);
+		edit->why_unchanged = "no such user or group is listed";
 	}
 	for (size_t i = 0; i < n_come; i++) {
-		if (!is_among(come[i], come, i))
-			shk_json_string(json, NULL, come[i]);
+		if (!is_among(come[i], names, n))
+			names[n++] = come[i];
 	}
-	shk_json_array_end(json);
+	shk_json_array(&edit->json, key);
+	for (size_t i = 0; i < n; i++) {
+		if (!is_among(names[i], go, n_go))
+			shk_json_string(&edit->json, NULL, names[i]);
+	}
+	shk_json_array_end(&edit->json);
+	return CLI_OK;
 }
 
-static void write_people(struct cli *cli, const struct shk_value *now, const char *field,
-			 struct shk_json *json)
+static enum cli_exit write_people(struct edit *edit)
 {
-	shk_json_object(json, field);
-	put_names(cli, now, "groups", (const char *const[]){"add-group", "remove-group"}, json);
-	put_names(cli, now, "users", (const char *const[]){"add-user", "remove-user"}, json);
-	shk_json_object_end(json);
+	enum cli_exit exit;
+
+	edit->why_unchanged = "they are listed already";
+	shk_json_object(&edit->json, edit->field);
+	exit = put_names(edit, "group");
+	if (exit == CLI_OK)
+		exit = put_names(edit, "user");
+	shk_json_object_end(&edit->json);
+	return exit;
 }
 
 enum cli_exit cli_set_people(struct cli *cli)

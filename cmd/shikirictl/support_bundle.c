@@ -23,7 +23,7 @@
 #define TAR_MS            120000
 
 static const struct cli_option options[] = {
-    {"to", 0, "FILE", "Write the bundle to FILE, which must not exist"},
+    {"to", 0, "FILE", "Write the bundle to FILE, which must not exist", CLI_ALL, CLI_ONCE},
 };
 
 struct bundle {
@@ -424,5 +424,6 @@ const struct cli_verb cli_verb_support_bundle = {
     .examples = "support-bundle --to shikiri-bundle.tar.gz",
     .options = options,
     .n_options = sizeof options / sizeof options[0],
+    .runs_kubectl = true,
     .run = run,
 };

@@ -14,7 +14,7 @@
 #define N(array)  (sizeof(array) / sizeof(array)[0])
 
 static const struct cli_option options[] = {
-    {"watch", 'w', NULL, "Refresh every two seconds"},
+    {"watch", 'w', NULL, "Refresh every two seconds", CLI_ALL, CLI_ONCE},
 };
 
 /* --- tables and JSON alike ---------------------------------------------------------------------
@@ -436,5 +436,6 @@ const struct cli_verb cli_verb_top = {
     .options = options,
     .n_options = N(options),
     .formats = CLI_TABLES | CLI_STRUCTURED,
+    .uses_namespace = "pods",
     .run = run,
 };

@@ -51,8 +51,7 @@ static void print(struct cli *cli, const struct shk_value *list)
 
 enum cli_exit cli_top_pods(struct cli *cli)
 {
-	const char *namespace_ =
-	    cli_has(cli, "all-namespaces") ? NULL : cli_value(cli, "namespace");
+	const char *namespace_ = cli_namespace_filter(cli);
 	const char *path = CLI_API "/utilization";
 	const struct shk_value *list = NULL;
 	enum cli_exit exit;

@@ -20,7 +20,7 @@
 #define RECONNECT_MS 120000
 
 static const struct cli_option options[] = {
-    {"no-browser", 0, NULL, "Print the URL without opening a browser"},
+    {"no-browser", 0, NULL, "Print the URL without opening a browser", CLI_ALL, CLI_ONCE},
 };
 
 /* --- the certificate, as a browser sees it --------------------------------------------------- */

@@ -20,7 +20,8 @@
 enum gate_state { GATE_ON, GATE_BYPASSED, GATE_GONE };
 
 static const struct cli_option options[] = {
-    {"after", 0, "PATH", "Wait until the gate's policy, at this API path, is gone or bypassed"},
+    {"after", 0, "PATH", "Wait until the gate's policy, at this API path, is gone or bypassed",
+     CLI_ALL, CLI_ONCE},
 };
 
 /* ret_object NULL: the response is not needed. Reports all errors but NOT_FOUND. */

@@ -11,11 +11,12 @@
 #define N(array) (sizeof(array) / sizeof(array)[0])
 
 static const struct cli_option options[] = {
-    {"by", 0, "KEYS", "Keys to group by, separated by commas"},
-    {"tenant", 0, "TENANT", "Report only this tenant"},
-    {"from", 0, "TIME", "Start date or time, inclusive. Default: the start of this month"},
-    {"to", 0, "TIME", "End date or time, exclusive. Default: now"},
-    {"month", 0, "MONTH", "Report one calendar month, such as 2026-12"},
+    {"by", 0, "KEYS", "Keys to group by, separated by commas", CLI_ALL, CLI_ONCE},
+    {"tenant", 0, "TENANT", "Report only this tenant", CLI_ALL, CLI_ONCE},
+    {"from", 0, "TIME", "Start date or time, inclusive. Default: the start of this month", CLI_ALL,
+     CLI_ONCE},
+    {"to", 0, "TIME", "End date or time, exclusive. Default: now", CLI_ALL, CLI_ONCE},
+    {"month", 0, "MONTH", "Report one calendar month, such as 2026-12", CLI_ALL, CLI_ONCE},
 };
 
 /* The reason that most of the waiting was for. */
@@ -99,6 +100,20 @@ static const char *with_parameter(struct cli *cli, const char *path, const char 
 				cli_escape(cli, value));
 }
 
+/* The report could otherwise pass for the sum of those namespaces. */
+static void warn_of_dropped_namespaces(struct cli *cli)
+{
+	size_t n;
+	const char **all = cli_values(cli, "namespace", &n);
+
+	for (size_t i = 0; i + 1 < n; i++) {
+		if (cli_is_scope(all[i]) && !shk_str_equals(all[i], all[n - 1]))
+			cli_say("warning: --namespace %s had no effect, because only the last one "
+				"counts",
+				all[i]);
+	}
+}
+
 enum cli_exit cli_get_for_period(struct cli *cli, const char *path,
 				 const struct shk_value **ret_answer)
 {
@@ -107,8 +122,8 @@ enum cli_exit cli_get_for_period(struct cli *cli, const char *path,
 	enum cli_exit exit = read_month(cli, &from, &to);
 
 	path = with_parameter(cli, with_parameter(cli, path, "from", from), "to", to);
-	if (!cli_has(cli, "all-namespaces"))
-		path = with_parameter(cli, path, "namespace", cli_value(cli, "namespace"));
+	path = with_parameter(cli, path, "namespace", cli_namespace_filter(cli));
+	warn_of_dropped_namespaces(cli);
 
 	const struct cli_call call = {.method = "GET", .path = path, .is_long = true};
 
@@ -287,5 +302,6 @@ const struct cli_verb cli_verb_usage = {
     .options = options,
     .n_options = N(options),
     .formats = (CLI_TABLES & ~CLI_NAMES) | CLI_STRUCTURED,
+    .uses_namespace = CLI_ALL,
     .run = run,
 };

@@ -51,12 +51,6 @@ enum cli_exit cli_explain_pod(struct cli *cli);
 enum cli_exit cli_import_mig_config(struct cli *cli);
 enum cli_exit cli_recommend_sharing(struct cli *cli);
 
-/* set_tenant.c: the other things that set sets. */
-enum cli_exit cli_set_budget(struct cli *cli);
-enum cli_exit cli_set_people(struct cli *cli);
-enum cli_exit cli_set_weight(struct cli *cli);
-enum cli_exit cli_set_subtenants(struct cli *cli);
-
 /* top.c: the table of one tenant's subtenants; NULL: of all. */
 enum cli_exit cli_top_subtenants(struct cli *cli, const char *tenant);
 

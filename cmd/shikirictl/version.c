@@ -7,7 +7,7 @@
 #include "verbs.h"
 
 static const struct cli_option options[] = {
-    {"client", 0, NULL, "Print only the client version"},
+    {"client", 0, NULL, "Print only the client version", CLI_ALL, CLI_ONCE},
 };
 
 /* "0.1" of "0.1.7": what client and server should have in common. */

@@ -44,7 +44,9 @@ def test_the_same_command_twice(make_daemon):
     site = Site(make_daemon)
     first, second = site.set("--guaranteed 8 --for 72h"), site.set("--guaranteed 8 --for 72h")
     assert (first.status, second.status, site.limits()) == (0, 0, (8, 10))
-    assert " created: " in first.out and second.out.startswith(first.out.split()[0] + " replaced: ")
+    (name, created), (same_name, result) = first.out.split()[:2], second.out.split()[:2]
+    assert (created, same_name) == ("created:", name)
+    assert result == ("unchanged:" if site.grants()[name.removeprefix("grant/")]["until"] in first.out else "replaced:")
     before = site.grants()
     assert site.set("--guaranteed 9 --for 99h --dry-run").status == 0 and site.grants() == before
 
