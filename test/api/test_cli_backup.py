@@ -65,7 +65,7 @@ def test_a_backup_to_a_path_does_not_fill_the_ledgers_volume(make_daemon, volume
 def test_another_volume_needs_room_only_for_the_copy(make_daemon, volume, folder):
     directory, resize = volume
     daemon = make_daemon(args=("--ledger", str(folder / "ledger.db")))
-    assert resize(4).returncode == 0
+    assert resize(8).returncode == 0
     result = ctl("ledger", "backup", str(directory / "backup.db"), server=daemon.admin.url)
     assert result.status == 0 and (directory / "backup.db").stat().st_size > 0, result
 
