@@ -102,7 +102,8 @@ bool shk_exchange_unseen_version(struct shk_exchange *x, uint64_t *ret_version)
 	const char *text = shk_exchange_query(x, "unchangedSince");
 	int64_t seen = 0;
 
-	if (text && (!shk_quantity_integer(shk_sv(text), &seen) || seen < 0)) {
+	if (text && (text[strspn(text, "0123456789")] != '\0' ||
+		     !shk_quantity_integer(shk_sv(text), &seen))) {
 		shk_reply_problem(x, SHK_PROBLEM_BAD_REQUEST,
 				  "unchangedSince must be a resourceVersion");
 		return false;

@@ -52,9 +52,9 @@ bool shk_unread_check(struct shk_exchange *x)
 	if (x->route->listener != SHK_LISTENER_ADMIN || shk_str_equals(x->route->method, "GET"))
 		return true;
 	if (x->route->body == SHK_BODY_NONE && !is_empty(&x->body)) {
-		shk_reply_problem(x, SHK_PROBLEM_BAD_REQUEST, "this request takes no body%s%s",
-				  x->route->query ? "; its query parameters are " : "",
-				  x->route->query ? x->route->query : "");
+		shk_reply_problem(
+		    x, SHK_PROBLEM_BAD_REQUEST,
+		    "this request takes no body: send its options as query parameters");
 		return false;
 	}
 	if (has_condition(x) && !checks_conditions(x)) {

@@ -269,11 +269,12 @@ static bool comes_too_late(const struct shk_edition *edition, struct shk_command
 		if (!has_unseen_change(edition->documents, document, input->unseen_version))
 			continue;
 		shk_command_fail(command, SHK_E_CONFLICT,
-				 "%s \"%s\" was modified concurrently, so nothing was changed: "
+				 "%s \"%s\" was modified concurrently%s, so nothing was changed: "
 				 "review it and retry",
 				 is_grant ? "a Grant of the tenant"
 					  : shk_document_kind_name(document->kind),
-				 is_grant ? document->grant.tenant : document->name);
+				 is_grant ? document->grant.tenant : document->name,
+				 is_grant ? "" : " or does not exist");
 		return true;
 	}
 	return false;

@@ -51,7 +51,8 @@ def test_an_etag_is_checked_or_refused(site, header):
         if not checks_etag:
             assert "cannot check an ETag" in problem(response, 400)["detail"], (method, path)
         elif header == "If-Match":
-            assert response.status in (404, 412), (method, path)
+            exists = any(part in path for part in ("/tenants/", "/grants/", "/policy"))
+            assert response.status == (412 if exists or method == "PUT" else 404), (method, path)
     assert audit(daemon) == before
 
 

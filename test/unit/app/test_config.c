@@ -153,7 +153,7 @@ static void refuses_what_cannot_be_served(void **state)
 	    {"--snapshot s --auth none --auth token --token-file t",
 	     "--auth none makes every caller"},
 	    {"--snapshot s --auth cert --auth none", "--auth none makes every caller"},
-	    {"--auth none --auth kube", "--auth none makes every caller"},
+	    {"--kubeconfig k --auth none --auth kube", "--auth none makes every caller"},
 	    {"--snapshot s --mode advise --reclaim evict",
 	     "--reclaim evict: --mode advise never evicts pods; use --reclaim report"},
 	    {"--snapshot s --tls-cert c", "--tls-cert needs --tls-key too"},
