@@ -288,6 +288,6 @@ const struct cli_verb cli_verb_assess = {
     .n_options = sizeof options / sizeof options[0],
     .formats = CLI_TABLE | CLI_STRUCTURED,
     .refuses_namespace = CLI_ALL,
-    .why_no_namespace = "assess compares all namespaces; remove -n",
+    .why_no_namespace = "assess compares all namespaces",
     .run = run,
 };

@@ -73,6 +73,7 @@ struct cli;
 struct cli_verb {
 	const char *name;
 	const char *arguments;  /* for help: "tenants|quotas [NAME]" */
+	const char *forms;      /* It lists all first words, if options depend on them. */
 	const char *summary;    /* one line */
 	const char *more;       /* further lines of its help, or NULL */
 	const char *more_forms; /* If set, those lines are only about these forms. */
@@ -155,7 +156,9 @@ bool cli_find_pod(struct cli *cli, const char *word, const char **ret_namespace,
 
 /* --- forms.c --------------------------------------------------------------------------------- */
 
-/* Whether the command line is one of these forms. Without a first word, it can become any. */
+/* Whether the first word is missing or selects no form, although the verb has several. */
+bool cli_lacks_form(const struct cli *cli);
+/* Whether the command line is one of these forms. If it lacks a form, it can become any. */
 bool cli_may_be(const struct cli *cli, const char *forms);
 /* Whether the help and the completion offer the option for the words that were typed. */
 bool cli_offers(const struct cli *cli, const struct cli_option *option);

@@ -26,7 +26,8 @@ static enum cli_exit run_cordon(struct cli *cli)
 
 static enum cli_exit run_uncordon(struct cli *cli)
 {
-	return change(cli, "uncordon-gpu", "uncordoned", "shikiri has not cordoned it");
+	return change(cli, "uncordon-gpu", "uncordoned",
+		      "shikiri has not cordoned it, and only kubectl lifts a cordon of Kubernetes");
 }
 
 const struct cli_verb cli_verb_cordon = {

@@ -401,6 +401,7 @@ static enum cli_exit run(struct cli *cli)
 
 const struct cli_verb cli_verb_describe = {
     .name = "describe",
+    .forms = "node|nodes tenant|tenants pod|pods",
     .arguments = "node|tenant NAME | pod NAMESPACE/NAME",
     .summary = "Show details of a node, tenant or pod",
     .examples = "describe node gpu-01\n"

@@ -196,6 +196,7 @@ static enum cli_exit run(struct cli *cli)
 
 const struct cli_verb cli_verb_explain = {
     .name = "explain",
+    .forms = "pod reason",
     .arguments = "pod NAMESPACE/NAME | reason [CODE]",
     .summary = "Explain why a pod is Pending and what would help, or what a reason code means",
     .more = "`explain reason` works offline. Without a code, it lists all codes in the order they "

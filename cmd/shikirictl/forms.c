@@ -25,9 +25,14 @@ static bool is_form(const struct cli *cli, const char *forms)
 	return false;
 }
 
+bool cli_lacks_form(const struct cli *cli)
+{
+	return cli->verb && cli->verb->forms && !is_form(cli, cli->verb->forms);
+}
+
 bool cli_may_be(const struct cli *cli, const char *forms)
 {
-	return is_form(cli, forms) || (forms && cli->n_words == 0);
+	return is_form(cli, forms) || (forms && cli_lacks_form(cli));
 }
 
 bool cli_offers(const struct cli *cli, const struct cli_option *option)
@@ -85,7 +90,7 @@ static enum cli_exit check_given(struct cli *cli, const struct cli_given *given)
 {
 	const struct cli_option *option = given->option;
 
-	if (!is_form(cli, option->forms))
+	if (!cli_may_be(cli, option->forms))
 		return cli_usage("--%s applies only to %s", option->name,
 				 cli_name_forms(cli, option->forms));
 	if (option->repeat != CLI_ONCE ||
@@ -99,6 +104,8 @@ enum cli_exit cli_check_options(struct cli *cli)
 {
 	const struct cli_verb *verb = cli->verb;
 
+	if (cli->n_words > 0 && cli_lacks_form(cli))
+		return CLI_OK; /* The verb refuses the word, and may suggest another. */
 	for (size_t i = 0; i < cli->n_given; i++) {
 		enum cli_exit exit = check_given(cli, &cli->given[i]);
 
@@ -106,7 +113,7 @@ enum cli_exit cli_check_options(struct cli *cli)
 			return exit;
 	}
 	if (cli_is_scope(cli_value(cli, "namespace")) && is_form(cli, verb->refuses_namespace))
-		return cli_usage("--namespace (-n) does not apply: %s", verb->why_no_namespace);
+		return cli_usage("remove -n (--namespace): %s", verb->why_no_namespace);
 	if (!is_form(cli, verb->uses_namespace))
 		cli_no_effect(cli, "namespace", "this command is not limited to a namespace");
 	return CLI_OK;

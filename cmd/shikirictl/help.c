@@ -27,7 +27,7 @@ static void print_options(struct cli *cli, const char *title, const struct cli_o
 	const char *headed = NULL;
 
 	for (size_t i = 0; i < n; i++) {
-		const char *forms = cli->n_words > 0 ? CLI_ALL : options[i].forms;
+		const char *forms = cli_lacks_form(cli) ? options[i].forms : CLI_ALL;
 
 		if (!cli_offers(cli, &options[i]))
 			continue;

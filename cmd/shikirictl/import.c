@@ -126,6 +126,7 @@ static enum cli_exit run(struct cli *cli)
 
 const struct cli_verb cli_verb_import = {
     .name = "import",
+    .forms = "resourcequotas mig-config",
     .arguments = "resourcequotas|mig-config -f FILE|-",
     .summary = "Convert ResourceQuotas to tenants, or a mig-parted file to MigPools",
     .more = "Prints one Tenant per namespace, or one MigPool per GPU model and count. Changes "

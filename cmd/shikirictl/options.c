@@ -141,6 +141,18 @@ static void give(struct cli *cli, const struct cli_option *option, const char *v
 	cli->n_given++;
 }
 
+/* After an empty shell variable, the next flag stands where the value should. Whoever types
+ * --dry-run wants no change, even from a command that lacks that flag. */
+static bool is_flag(const struct cli_verb *verb, const char *word)
+{
+	if (!is_option(word))
+		return false;
+	if (word[1] != '-')
+		return word[2] == '\0' && find_letter(verb, word[1]);
+	return shk_str_starts(word, "--dry-run") ||
+	       find_long(verb, word + 2, strcspn(word + 2, "="));
+}
+
 /* inline_value: what stands in the same word, or NULL. */
 static enum cli_exit take(struct cli *cli, const struct cli_option *option, struct cursor *cursor,
 			  const char *inline_value)
@@ -155,9 +167,7 @@ static enum cli_exit take(struct cli *cli, const struct cli_option *option, stru
 		if (cursor->at + 1 >= cursor->argc)
 			return cli_usage("--%s needs a value: %s", option->name, option->value);
 		inline_value = cursor->argv[++cursor->at];
-		/* An empty shell variable must not make --dry-run the value. */
-		if (shk_str_starts(inline_value, "--") &&
-		    find_long(cli->verb, inline_value + 2, strcspn(inline_value + 2, "=")))
+		if (is_flag(cli->verb, inline_value))
 			return cli_usage("--%s needs a value, but %s follows it", option->name,
 					 inline_value);
 	}

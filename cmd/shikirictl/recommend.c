@@ -244,6 +244,7 @@ static enum cli_exit run(struct cli *cli)
 
 const struct cli_verb cli_verb_recommend = {
     .name = "recommend",
+    .forms = "layout preset sharing",
     .arguments = "layout|preset | sharing --workload TYPE --model MODEL",
     .summary = "Recommend MIG layout changes, a preset or a GPU sharing mode",
     .more = "Changes nothing. layout and preset read the cluster from shikirid or --snapshot.",

@@ -1,4 +1,5 @@
 /* set_grant.c - a tenant's quota for a while, as a grant on top of the permanent one. */
+#include <assert.h>
 #include <ctype.h>
 #include <fnmatch.h>
 #include <string.h>
@@ -66,6 +67,7 @@ static enum cli_exit read_until(struct cli *cli, int64_t *ret_until_s)
 		return *ret_until_s > shk_clock_wall_s()
 			   ? CLI_OK
 			   : cli_usage("--until %s is in the past", until);
+	assert(period);
 	if (!shk_duration_ms(shk_sv(period), &ms) || ms < 1000)
 		return refuse_period(cli, period);
 	*ret_until_s = shk_clock_wall_s() + ms / 1000;
@@ -101,7 +103,7 @@ static enum cli_exit compare(const struct cli *cli, const struct shk_value *entr
 	enum cli_exit exit = read_wanted(cli, "guaranteed", guaranteed, &raise->guaranteed);
 
 	if (exit == CLI_OK && is_unlimited(entry) && cli_has(cli, "ceiling"))
-		return cli_usage("a grant can only raise a quota, and the ceiling is unlimited");
+		return cli_usage("the tenant's ceiling is unlimited, so remove --ceiling");
 	if (exit == CLI_OK)
 		exit = read_wanted(cli, "ceiling", ceiling, &raise->ceiling);
 	if (exit != CLI_OK || guaranteed + raise->guaranteed <= ceiling + raise->ceiling)
@@ -456,15 +458,16 @@ enum cli_exit cli_set_grant(struct cli *cli, const char *tenant)
 	const struct shk_value *quota = NULL;
 	const struct shk_value *entry;
 	struct raise raise = {0};
-	enum cli_exit exit = read_until(cli, &raise.until_s);
+	enum cli_exit exit;
 
-	if (exit != CLI_OK)
-		return exit;
 	if (!cli_has(cli, "reason"))
 		return cli_usage(
 		    "a temporary quota needs --reason TEXT, which is stored in the grant");
 	if (cli_has(cli, "lendable"))
 		return cli_usage("--lendable can't be set temporarily");
+	exit = read_until(cli, &raise.until_s);
+	if (exit != CLI_OK)
+		return exit;
 	exit = cli_get(
 	    cli,
 	    shk_arena_printf(&cli->arena, CLI_API "/tenants/%s/quota", cli_escape(cli, tenant)),
@@ -476,6 +479,11 @@ enum cli_exit cli_set_grant(struct cli *cli, const char *tenant)
 		cli_say("error: tenant %s has no limit in %s that a grant could raise; "
 			"write the unit as \"get quotas\" lists it",
 			tenant, cli_value(cli, "unit"));
+		return CLI_CONFLICT;
+	}
+	if (cli_has(cli, "guaranteed") && !shk_value_get(entry, "guaranteed")) {
+		cli_say("error: tenant %s has no guarantee in %s that a grant could raise", tenant,
+			cli_value(cli, "unit"));
 		return CLI_CONFLICT;
 	}
 	exit = compare(cli, entry, &raise);

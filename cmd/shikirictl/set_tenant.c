@@ -88,6 +88,8 @@ static void put_budget(struct cli *cli, const struct shk_value *now, struct shk_
 	const char *cost = limit_of(cli, now, "cost", "cost");
 	const char *period = limit_of(cli, now, "period", "period");
 
+	if (!hours && !cost && !is_period_idle(cli, now))
+		cli_no_effect(cli, "period", "the budget has no limit");
 	if (!hours && !cost && !cli_has(cli, "override")) {
 		shk_json_null(json, "budget");
 		return;
@@ -245,6 +247,7 @@ static enum cli_exit write_subtenants(struct edit *edit)
 enum cli_exit cli_set_subtenants(struct cli *cli)
 {
 	const char *isolate = cli_value(cli, "isolate");
+	bool sets_limits = cli_has(cli, "remove") || has_limit_option(cli);
 
 	if (cli_has(cli, "unit") != cli_has(cli, "ceiling"))
 		return cli_usage(
@@ -253,8 +256,10 @@ enum cli_exit cli_set_subtenants(struct cli *cli)
 		return cli_usage("--isolate takes true or false");
 	if (cli_has(cli, "remove") && has_limit_option(cli))
 		return cli_usage("--remove cannot be combined with a limit or a weight");
-	if (!cli_has(cli, "remove") && !has_limit_option(cli) &&
-	    (!has_division_option(cli) || cli_has(cli, "override")))
+	if (!sets_limits && cli_has(cli, "override"))
+		return cli_usage(
+		    "--override needs --ceiling, --gpu-hours, --cost, --weight or --remove");
+	if (!sets_limits && !has_division_option(cli))
 		return cli_usage("set subtenants needs --by, --by-label, --isolate, --ceiling, "
 				 "--gpu-hours, --cost, --weight or --remove");
 	return change_field(cli, "subtenants", write_subtenants);
@@ -271,40 +276,53 @@ static bool is_among(const char *name, const char *const *names, size_t n)
 	return false;
 }
 
-/* Those that are there and don't go, and those that come. what is "user" or "group". */
+struct names {
+	const char **items;
+	size_t n;
+};
+
+/* what is "user" or "group". */
+static struct names named_by(struct cli *cli, const char *action, const char *what)
+{
+	struct names names = {0};
+
+	names.items =
+	    cli_values(cli, shk_arena_printf(&cli->arena, "%s-%s", action, what), &names.n);
+	return names;
+}
+
+/* Those that are there and don't go, and those that come. */
 static enum cli_exit put_names(struct edit *edit, const char *what)
 {
-	struct shk_arena *arena = &edit->cli->arena;
-	const char *key = shk_arena_printf(arena, "%ss", what);
+	const char *key = shk_arena_printf(&edit->cli->arena, "%ss", what);
 	const struct shk_value *list = shk_value_get(edit->now, key);
+	const struct names come = named_by(edit->cli, "add", what);
+	const struct names go = named_by(edit->cli, "remove", what);
 	size_t n = shk_value_size(list);
-	size_t n_come;
-	size_t n_go;
-	const char **come = cli_values(edit->cli, shk_arena_printf(arena, "add-%s", what), &n_come);
-	const char **go = cli_values(edit->cli, shk_arena_printf(arena, "remove-%s", what), &n_go);
-	const char **names = SHK_NEW_ARRAY(arena, n + n_come + 1, const char *);
+	const char **all = SHK_NEW_ARRAY(&edit->cli->arena, n + come.n + 1, const char *);
 
 	for (size_t i = 0; i < n; i++)
-		names[i] = shk_value_string(shk_value_at(list, i));
-	for (size_t i = 0; i < n_go; i++) {
-		if (is_among(go[i], come, n_come))
+		all[i] = shk_value_string(shk_value_at(list, i));
+	for (size_t i = 0; i < go.n; i++) {
+		if (is_among(go.items[i], come.items, come.n))
 			return cli_usage("both --add-%s and --remove-%s name \"%s\"", what, what,
-					 go[i]);
-		if (is_among(go[i], names, n))
+					 go.items[i]);
+		if (is_among(go.items[i], all, n))
 			continue;
 		cli_say("warning: the %s \"%s\" is not among the %s; `" CLI_NAME
 			" get tenant %s -o yaml` lists them",
-			what, go[i], edit->field, edit->cli->words[1]);
-		edit->why_unchanged = "no such user or group is listed";
+			what, go.items[i], edit->field, edit->cli->words[1]);
+		edit->why_unchanged =
+		    "no such user or group is listed, but RBAC can also give access";
 	}
-	for (size_t i = 0; i < n_come; i++) {
-		if (!is_among(come[i], names, n))
-			names[n++] = come[i];
+	for (size_t i = 0; i < come.n; i++) {
+		if (!is_among(come.items[i], all, n))
+			all[n++] = come.items[i];
 	}
 	shk_json_array(&edit->json, key);
 	for (size_t i = 0; i < n; i++) {
-		if (!is_among(names[i], go, n_go))
-			shk_json_string(&edit->json, NULL, names[i]);
+		if (!is_among(all[i], go.items, go.n))
+			shk_json_string(&edit->json, NULL, all[i]);
 	}
 	shk_json_array_end(&edit->json);
 	return CLI_OK;

@@ -426,6 +426,7 @@ static enum cli_exit run(struct cli *cli)
 
 const struct cli_verb cli_verb_top = {
     .name = "top",
+    .forms = "tenants nodes pods subtenants",
     .arguments = "[tenants|nodes|pods] | subtenants [TENANT]",
     .summary = "Show GPU usage by tenant, subtenant or node, or measured activity by pod",
     .more = "Tenants that need attention come first. A tenant is starved if a Pending pod is "

@@ -27,7 +27,8 @@ WRITES = [
     "set budget vision --cost 9", "set members vision --add-user a", "set admins vision --add-user a",
     "set tenant vision --weight 9", "set subtenants vision --unit gpuEquivalents --ceiling 1 --cost 9",
     "move namespace vision-lab --to language", "suspend tenant vision", "resume tenant vision",
-    "cordon gpu-rtx-01", "uncordon gpu-rtx-01", f"evict {POD} --reason x", "release UID --reason x",
+    "cordon gpu-rtx-01", "uncordon gpu-rtx-01", f"evict {POD} --reason x", "evict UID --reason x",
+    "release UID --reason x",
     "ledger backup copy", "ledger backup --to copy", "ui --no-browser"]
 READS = [
     *(f"get {kind}" for kind in LISTS), "get tenant vision", "get allocation UID", "get nodes -o yaml",
@@ -222,9 +223,13 @@ def test_a_second_value_counts_or_is_refused(run, line):
     for flag, (has_value, repeats) in own.items():
         if not has_value:
             continue
-        both = run([*with_flag(words, flag), f"--{flag}", "c"])
+        last = with_flag(words, flag)
+        at = last.index(f"--{flag}")
+        both = run([*last[:at], f"--{flag}", "c", *last[at:]])
         if repeats:
+            alone = run(last)
             assert "takes one value" not in both.err, (flag, both)
+            assert (both.seen, both.err) != (alone.seen, alone.err) or alone.status == 64, (flag, both)
         else:
             assert (both.status, both.sent) == (64, []) and f"--{flag} takes one value" in both.err, (flag, both)
         swallowed = run([*words, f"--{flag}", "--no-headers"])
@@ -235,7 +240,7 @@ def test_a_second_value_counts_or_is_refused(run, line):
 @pytest.mark.parametrize("line", WRITES + READS)
 def test_only_these_forms_refuse_a_namespace(run, line):
     words = shlex.split(line)
-    refuses = line.startswith(("set", "suspend", "resume", "move", "delete tenant", "evict", "assess")) or "--prune" in line
+    refuses = line.startswith(("set", "suspend", "resume", "move", "delete tenant", f"evict {POD}", "assess")) or "--prune" in line
     other, own = run([*words, "-n", "language-lab"]), run([*words, "-n", "shikiri-system"])
     assert (other.status == 64 and "--namespace" in other.err and not other.sent) == refuses, other
-    assert own.status != 64 and "no effect" not in own.err, own
+    assert own.status in (0, 1) and "no effect" not in own.err, own

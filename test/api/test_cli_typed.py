@@ -25,7 +25,13 @@ def run(make_daemon):
     ("set quota vision --override kim --unit gpuEquivalents --ceiling 2", "--override applies only to set subtenants"),
     ("set admins vision --add-user guest --until 2099-01-01", "--until applies only to set quota"),
     ("set quota vision --unit gpuEquivalents --guaranteed 4 --unit memoryGiB --ceiling 200", "--unit takes one value"),
-    ("set budget vision -n vision-serve --cost 1", "set subtenants TENANT --by namespace --override NAMESPACE"),
+    ("set budget vision -n vision-serve --cost 1", "set subtenants --help"),
+    ("cordon gpu-cards --reason --dry-run", "--reason needs a value"),
+    ("suspend tenant nlp --reason -h", "--reason needs a value"),
+    ("get allocatoins --tenant vision -n nlp", "did you mean allocations?"),
+    ("set subtenants vision --by namespace --override a", "--override needs"),
+    ("get --tenant vision", "get needs a kind"),
+    ("set quota vision --unit gpuEquivalents --ceiling 50 --for 7d", "needs --reason"),
     ("delete Tenants nlp -n other", "deletes the whole tenant"),
     ("delete tenant nlp --reason --dry-run", "--reason needs a value, but --dry-run follows it"),
     ("delete tenant nlp --reason --output=json", "--reason needs a value"),
@@ -35,9 +41,10 @@ def run(make_daemon):
     ("set quota vision --unit gpuEquivalents --guaranteed 60 --ceiling 50 --for 1h --reason x", "--ceiling is below"),
 ])
 def test_a_refused_command_changes_nothing(run, line, said):
-    before = run("export").out
+    before = run("audit -o json").out
     result = run(line)
-    assert (result.status, result.out, run("export").out) == (64, "", before) and said in result.err, result
+    assert (result.status, result.out, run("audit -o json").out) == (64, "", before), result
+    assert said in result.err and "warning" not in result.err, result
 
 
 @pytest.mark.parametrize("line", [
@@ -93,6 +100,12 @@ def test_an_edit_that_stores_nothing_says_why(run, first, line, why):
 def test_a_name_that_was_not_removed_is_named_beside_a_change(run):
     result = run("set members vision --add-user lee --remove-user kim")
     assert result.out == "tenant/vision members updated\n" and '"kim" is not among the members' in result.err
+
+
+def test_a_period_without_a_limit_is_named(run):
+    assert run("set budget vision --cost 5").status == 0
+    result = run("set budget vision --cost none --period week")
+    assert result.out == "tenant/vision budget updated\n" and "--period week had no effect" in result.err
 
 
 def overtaken(daemon, line, other):
@@ -155,11 +168,16 @@ def test_a_concurrent_grant_of_another_tenant_or_unit_does_not_matter(make_daemo
     assert overtaken(site.daemon, RAISE + "8 --for 8h", f"apply -f {tmp_path}/grant").status == 0 and site.limits() == (8, 10)
 
 
-@pytest.mark.parametrize("version", ["x", "-1", ""])
+@pytest.mark.parametrize("version", ["x", "-1", "1k", ""])
 def test_a_condition_that_is_no_version_is_refused(daemon, version):
     for path in "/apply", "/grants":
         refusal = daemon.admin.post(f"{API}{path}?unchangedSince={version}", grant("g", 2040, guaranteed="1"))
         assert "resourceVersion" in problem(refusal, 400)["detail"]
+
+
+def test_a_condition_does_not_cover_pruning(daemon):
+    refusal = daemon.admin.post(API + "/apply?unchangedSince=1&prune=true", grant("g", 2040, guaranteed="1"))
+    assert "prune" in problem(refusal, 400)["detail"]
 
 
 def follow_advice(site, result):
@@ -201,3 +219,9 @@ def test_no_grant_is_made_for_an_unlimited_ceiling(make_daemon):
     site = Site(make_daemon)
     site.set("--ceiling unlimited")
     assert site.set("--ceiling 12 --for 1h").status == 64 and not site.grants()
+
+
+def test_no_grant_is_made_for_a_guarantee_that_is_absent(run):
+    assert run("set quota vision --unit memoryGiB --ceiling 900").status == 0
+    result = run("set quota vision --unit memoryGiB --guaranteed 80 --for 1h --reason x")
+    assert result.status == 4 and "has no guarantee" in result.err and not run("get grants -o json").json()["items"]
