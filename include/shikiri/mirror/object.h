@@ -116,6 +116,8 @@ struct shk_pod_object {
 	struct shk_object head;
 	struct shk_pod pod;
 	const char *key; /* "<namespace>/<name>" */
+	/* An assigned pod keeps here which nodes it requires, for warnings. It may be NULL. */
+	const struct shk_placement *bound_placement;
 };
 
 /* A PodDisruptionBudget, in one block. */

@@ -66,6 +66,10 @@ static void a_bound_pod_asks_for_no_node(void **state)
 	assert_string_equal(bound->pod.node_name, "n2");
 	assert_null(bound->pod.nominated_node);
 	assert_null(bound->pod.placement);
+	assert_null(waiting->bound_placement);
+	assert_string_equal(bound->bound_placement->selector.items[0].key, "pool");
+	assert_string_equal(bound->bound_placement->terms[0].labels.items[0].key, "rack");
+	assert_int_equal(bound->bound_placement->n_tolerations, 0);
 	assert_string_equal(shk_labels_get(&bound->pod.labels, "app"), "llm");
 	shk_object_unref(&bound->head);
 	shk_object_unref(&waiting->head);
