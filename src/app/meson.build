@@ -1,5 +1,5 @@
 lib_app = static_library('app',
-  'failing_starts.c', 'sparse_pools.c',
+  'failing_starts.c', 'sparse_pools.c', 'unserved_pods.c',
   'blocked_layouts.c',
   'blocked_lenders.c', 'pod_names.c', 'boot.c', 'bypass_breaches.c', 'call.c', 'check.c', 'client_ca.c', 'config.c',
   'config_check.c', 'decisions.c', 'edition.c', 'elector.c', 'ended_pods.c', 'evicter.c', 'explanation.c',
