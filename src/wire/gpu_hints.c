@@ -29,7 +29,7 @@ static bool is_network_device(const char *name)
 {
 	return mentions(strchr(name, '/'),
 			WORDS("rdma", "roce", "sriov", "hostdev", "mlnx", "nic", "net", "/ib",
-			      "_ib", "infiniband", "gpudirect", "nvswitch")) ||
+			      "/resib", "_ib", "infiniband", "gpudirect", "nvswitch")) ||
 	       shk_str_starts(name, "rdma/") || shk_str_starts(name, "networking.gke.io");
 }
 

@@ -226,7 +226,7 @@ def test_ordinary_pods_are_judged():
     fraction = running("n", "b", count=0, annotations={"gpu-fraction": "0.5"})
     items = [
         shapes.cards("n"), shapes.node("cpu", {}, {}), fraction | {"status": {"phase": "Succeeded"}},
-        running("n", requests={N + "hostdev": 1, "rdma/gpu_rdma": 1, "vpc.amazonaws.com/efa": 1, "amd.com/gpu": 0}),
+        running("n", requests={N + "hostdev": 1, N + "resibp24s0": 1, "rdma/gpu_rdma": 1, "vpc.amazonaws.com/efa": 1, "amd.com/gpu": 0}),
         running("n", annotations={"example.com/gpus": "1", "container.apparmor.security.beta.kubernetes.io/gpu-mem": "x"}),
         running("n", count=0, annotations={"example.com/gpu-owner": "mia"}), with_env(running("n"), "all"),
         running("n", annotations={"runai-allocated-gpu-memory": "81920"}),
