@@ -2,6 +2,7 @@ package suite
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"testing"
@@ -12,12 +13,13 @@ import (
 // byLabel are the admission values that 0.2.8 had by default.
 const byLabel = "--set=admission.guardAllNamespaces=false,admission.hideUnrequestedGPUs=false"
 
-// A workload has a namespace of its name. It is a pod, or a CronJob that has no pod at the moment.
+// A workload has a namespace of its name. It is a pod, or a controller of that kind and spec, which has no pod.
 type strandable struct {
 	pod        object
 	phase      string
 	label      string
-	isCronJob  bool
+	kind       string
+	spec       object
 	isBound    bool
 	isStranded bool
 }
@@ -41,8 +43,8 @@ func strandables() map[string]strandable {
 		"long-probe":        {pod: podWith(nil, object{"containers": []object{container("a", one, "livenessProbe", probe)}}), isStranded: true},
 		"no-grace": {pod: podWith(nil, object{"terminationGracePeriodSeconds": 0,
 			"containers": []object{container("a", one), container("b", nil)}}), isStranded: true},
-		"nightly":          {pod: other(), isCronJob: true, isStranded: true},
-		"nightly-node":     {pod: podWith(one, object{"nodeName": "gpu"}), isCronJob: true, isStranded: true},
+		"nightly":          {pod: other(), kind: "CronJob", isStranded: true},
+		"nightly-node":     {pod: podWith(one, object{"nodeName": "gpu"}), kind: "CronJob", isStranded: true},
 		"no-grace-hook":    {pod: noGrace("containers", container("a", one, "lifecycle", hook)), isStranded: true},
 		"no-grace-probe":   {pod: noGrace("containers", container("a", one, "livenessProbe", slowProbe)), isStranded: true},
 		"no-grace-sidecar": {pod: noGrace("initContainers", container("a", nil, "restartPolicy", "Always")), isStranded: true},
@@ -52,7 +54,7 @@ func strandables() map[string]strandable {
 		"runs":                   {pod: podWith(one, object{"terminationGracePeriodSeconds": 3600}), isBound: true},
 		"stops-at-once":          {pod: podWith(one, object{"terminationGracePeriodSeconds": 0})},
 		"no-grace-init":          {pod: noGrace("initContainers", container("a", nil))},
-		"nightly-ours":           {pod: podWith(one, nil), isCronJob: true},
+		"nightly-ours":           {pod: podWith(one, nil), kind: "CronJob"},
 		"finished":               {pod: other(), phase: "Succeeded"},
 		"no-gpus":                {pod: podWith(limits(gpu.Card, 0), object{"schedulerName": "mine", "terminationGracePeriodSeconds": 86400})},
 		"already":                {pod: other(), label: "true"},
@@ -66,8 +68,8 @@ func strandables() map[string]strandable {
 		"exempt-all":             {pod: podSetting("all"), label: "false"},
 		"finished-all":           {pod: podSetting("all"), phase: "Failed"},
 		"sets-all":               {pod: podSetting("all"), label: "true", isStranded: true},
-		"sets-nightly":           {pod: podSetting("0"), isCronJob: true, isStranded: true},
-		"sets-nightly-annotated": {pod: annotated("nvidia.cdi.k8s.io/pod", "nvidia.com/gpu=0"), isCronJob: true, isStranded: true},
+		"sets-nightly":           {pod: podSetting("0"), kind: "CronJob", isStranded: true},
+		"sets-nightly-annotated": {pod: annotated("nvidia.cdi.k8s.io/pod", "nvidia.com/gpu=0"), kind: "CronJob", isStranded: true},
 		"sets-annotated":         {pod: annotated("nvidia.cdi.k8s.io/pod", "nvidia.com/gpu=0"), isStranded: true},
 	}
 }
@@ -78,10 +80,8 @@ func (r *helmRelease) createWorkload(namespace string, w strandable) {
 		r.kubectl("label", "namespace", namespace, "shikiri.dev/guarded="+w.label)
 	}
 	pods := "/api/v1/namespaces/" + namespace + "/pods"
-	if w.isCronJob {
-		w.pod["spec"].(object)["restartPolicy"] = "Never"
-		noError(r.t, r.Admin.Create("/apis/batch/v1/namespaces/"+namespace+"/cronjobs", object{"metadata": object{"name": "door"},
-			"spec": object{"schedule": "0 0 * * *", "jobTemplate": object{"spec": object{"template": w.pod}}}}, nil))
+	if w.kind != "" {
+		r.createController(namespace, w)
 		return
 	}
 	noError(r.t, r.Admin.Create(pods, w.pod, nil))
@@ -93,7 +93,25 @@ func (r *helmRelease) createWorkload(namespace string, w strandable) {
 	}
 }
 
-// printedCommand returns the arguments of the kubectl command in a refusal.
+// createController gives the controller the owners of w.pod.
+func (r *helmRelease) createController(namespace string, w strandable) {
+	group, spec, metadata := "batch", object{"template": w.pod}, w.pod["metadata"].(object)
+	owners := metadata["ownerReferences"]
+	delete(metadata, "ownerReferences")
+	if strings.HasSuffix(w.kind, "Job") {
+		w.pod["spec"].(object)["restartPolicy"] = "Never"
+	} else {
+		group, metadata["labels"], spec["selector"] = "apps", object{"app": "door"}, object{"matchLabels": object{"app": "door"}}
+	}
+	if w.kind == "CronJob" {
+		spec = object{"schedule": "0 0 * * *", "jobTemplate": object{"spec": spec}}
+	}
+	maps.Copy(spec, w.spec)
+	path := "/apis/" + group + "/v1/namespaces/" + namespace + "/" + strings.ToLower(w.kind) + "s"
+	noError(r.t, r.Admin.Create(path, object{"metadata": object{"name": "door", "ownerReferences": owners}, "spec": spec}, nil))
+}
+
+// printedCommand returns the arguments of the first kubectl command in a refusal.
 func printedCommand(printed string) []string {
 	_, command, _ := strings.Cut(printed, "  kubectl ")
 	command, _, _ = strings.Cut(command, "\n")
@@ -142,6 +160,59 @@ func TestTheChartStrandsNoWorkload(t *testing.T) {
 	// Once the defaults apply, no pod stops an upgrade.
 	r.kubectl("label", "namespace", "node-name", "exempt-all", "shikiri.dev/guarded-")
 	r.deploy("upgrade")
+}
+
+// endJob writes the status that the Job controller gives a finished Job.
+func (r *helmRelease) endJob(path, target, end string) {
+	const at = "2020-01-01T00:00:00Z"
+	status := object{"startTime": at, "conditions": []object{{"type": target, "status": "True"}, {"type": end, "status": "True"}}}
+	if end == "Complete" {
+		status["completionTime"] = at
+	}
+	noError(r.t, r.Admin.MergeStatus(path, object{"status": status}))
+}
+
+func TestTheChartStrandsNoIdleWorkload(t *testing.T) {
+	r := newHelmRelease(t)
+	other := func() object { return podWith(limits(gpu.Card, 1), object{"schedulerName": "mine"}) }
+	zero, suspended := object{"replicas": 0}, object{"suspend": true}
+	workloads := map[string]strandable{
+		"deployment":  {pod: other(), kind: "Deployment", spec: zero, isStranded: true},
+		"statefulset": {pod: other(), kind: "StatefulSet", spec: zero, isStranded: true},
+		"suspended":   {pod: other(), kind: "Job", spec: suspended, isStranded: true},
+		"paused":      {pod: other(), kind: "Job", spec: object{"parallelism": 0}, isStranded: true},
+		"sets-all":    {pod: podSetting("all"), kind: "Deployment", spec: zero, isStranded: true},
+		"owned":       {pod: ownedBy("example.com/v1", "Revision", other()), kind: "Deployment", spec: zero, isStranded: true},
+
+		"ours":     {pod: podWith(limits(gpu.Card, 1), nil), kind: "Deployment", spec: zero},
+		"exempt":   {pod: other(), kind: "Deployment", spec: zero, label: "false"},
+		"revision": {pod: ownedBy("serving.knative.dev/v1", "Revision", other()), kind: "Deployment", spec: zero},
+		// The pods of these two count instead, because a webhook may have corrected them.
+		"scaled-up": {pod: other(), kind: "Deployment"},
+		"started":   {pod: other(), kind: "Job"},
+		"complete":  {pod: other(), kind: "Job", spec: suspended},
+		"failed":    {pod: other(), kind: "Job", spec: suspended},
+	}
+	for namespace, w := range workloads {
+		r.createWorkload(namespace, w)
+	}
+	r.endJob("/apis/batch/v1/namespaces/complete/jobs/door", "SuccessCriteriaMet", "Complete")
+	r.endJob("/apis/batch/v1/namespaces/failed/jobs/door", "FailureTarget", "Failed")
+
+	printed := r.refusal("install", "--create-namespace")
+	for namespace, w := range workloads {
+		if strings.Contains(printed, " "+namespace+"/door (a "+w.kind+")") != w.isStranded {
+			t.Errorf("%s is stranded: %v, but Helm says: %s", namespace, w.isStranded, printed)
+		}
+	}
+	for _, text := range []string{"whose guarantee covers its running pods", "let a running Job finish", "Delete the workloads that are abandoned"} {
+		expectText(t, printed, text)
+	}
+	guard := printedCommand(printed)
+	expectText(t, strings.Join(guard, " "), "deployment owned paused statefulset suspended shikiri.dev/guarded=true")
+	r.kubectl(guard...)
+	r.kubectl("-n", "sets-all", "delete", "deployment", "door")
+	r.deploy("install", "--create-namespace")
 }
 
 // An upgrade with --reuse-values keeps the defaults of 0.2.8, and so must the emergency page's commands.
