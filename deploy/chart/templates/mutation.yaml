@@ -26,6 +26,7 @@ spec:
       resources: [pods]
     {{- if $isKyverno }}{{ include "shikiri.guardedNamespaces" $ }}{{ end }}
   matchConditions:
+  {{- include "shikiri.hasContainers" $ }}
   - name: default-scheduler
     expression: "object.spec.schedulerName == 'default-scheduler' && object.spec.?nodeName.orValue('') == ''"
   variables:

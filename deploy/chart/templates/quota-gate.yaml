@@ -18,6 +18,7 @@ spec:
     resourceRules:
     - {apiGroups: [""], apiVersions: [v1], operations: [CREATE], resources: [pods]}
   matchConditions:
+  {{- include "shikiri.hasContainers" . }}
   - name: can-be-gated
     expression: >-
       object.spec.?nodeName.orValue('') == '' &&

@@ -126,6 +126,13 @@ func (c *ControlPlane) StartAPIServer() (err error) {
 	return awaitOK(c.apiserver, c.Server+"/readyz")
 }
 
+// RestartAPIServer replaces the flags that Start was given.
+func (c *ControlPlane) RestartAPIServer(flags ...string) error {
+	c.KillAPIServer()
+	c.flags = flags
+	return c.StartAPIServer()
+}
+
 // StartControllers runs those of kube-controller-manager, by their names. They lead nobody and nobody leads them.
 func (c *ControlPlane) StartControllers(names string) error {
 	ports, err := proc.FreePorts(1)
