@@ -503,7 +503,6 @@ static enum cli_exit plan(struct world *world, struct shk_dry_run_request *reque
 		cli_say("error: more than %d pods", SHK_DRY_RUN_MAX_PODS);
 		return CLI_DATA;
 	}
-	request->order.cluster = plan_cluster(&world->cluster, world->arena);
 	shk_plan_run(&view, &world->moment, &request->order, world->arena, &plan);
 	shk_manifest_annotate(&request->manifest, &plan, world->arena);
 	shk_report_plan(&plan, &basis, ret_report);
@@ -516,18 +515,21 @@ enum cli_exit cli_offline_dry_run(struct cli *cli, const struct shk_buf *manifes
 	struct world world = {.arena = &cli->arena, .moment = {.now_s = shk_clock_wall_s()}};
 	struct shk_dry_run_request request = {0};
 	struct shk_error err = {0};
-	enum cli_exit exit = CLI_OK;
+	enum cli_exit exit = shk_dry_run_check_body(manifests, &err) == SHK_OK
+				 ? cli_read_snapshots(cli, &world.cluster, &world.policy)
+				 : cli_fail(&err);
 
-	if (shk_dry_run_check_body(manifests, &err) != SHK_OK ||
-	    shk_dry_run_decode(text_of(manifests), true, cli_value(cli, "namespace"), world.arena,
-			       &request, &err) != SHK_OK)
-		exit = cli_fail(&err);
-	if (exit == CLI_OK)
-		exit = cli_read_snapshots(cli, &world.cluster, &world.policy);
+	if (exit != CLI_OK)
+		return exit;
+
+	const struct shk_plan_cluster cluster = plan_cluster(&world.cluster, world.arena);
+
+	if (shk_dry_run_decode_for(&cluster, text_of(manifests), true, cli_value(cli, "namespace"),
+				   world.arena, &request, &err) != SHK_OK)
+		return cli_fail(&err);
 	if (request.rules.policy)
 		world.policy = *request.rules.policy;
-	if (exit == CLI_OK)
-		exit = read_documents(cli, &world, &request.rules);
+	exit = read_documents(cli, &world, &request.rules);
 	if (exit != CLI_OK)
 		return exit;
 	build(&world);

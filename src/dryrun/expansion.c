@@ -15,10 +15,12 @@
 /* Many pods may share one large runtime or inherited field, and each gets a copy. */
 #define MAX_COPIED_BYTES ((size_t)4 << 20)
 
-void expansion_init(struct expansion *x, const char *namespace_, struct shk_arena *arena)
+void expansion_init(struct expansion *x, const struct shk_plan_cluster *cluster,
+		    const char *namespace_, struct shk_arena *arena)
 {
 	*x = (struct expansion){
 	    .arena = arena,
+	    .cluster = cluster,
 	    .namespace_ = shk_arena_strdup(arena, namespace_),
 	    .pods = SHK_NEW_ARRAY(arena, SHK_DRY_RUN_MAX_PODS, const struct shk_pod *),
 	    .origins = SHK_NEW_ARRAY(arena, SHK_DRY_RUN_MAX_PODS, struct shk_pod_origin),
@@ -75,8 +77,27 @@ static bool has_device_pods(const struct expansion *x)
 	return false;
 }
 
+/* The figure is that of the request's own pods. The target's size in the cluster would tell of a
+ * namespace in which the request may have no pod, and for which the caller is not authorized. */
+static void warn_of_autoscalers(struct expansion *x)
+{
+	for (size_t i = 0; i < x->n_autoscalers; i++) {
+		const struct autoscaler *one = &x->autoscalers[i];
+		size_t n_pods = x->indexed[one->target].n_pods;
+
+		x->object.label = one->label;
+		if (one->min_replicas > (int64_t)n_pods)
+			expansion_warn(
+			    x,
+			    "it scales its target to at least %lld replicas, but the dry "
+			    "run places %zu",
+			    (long long)one->min_replicas, n_pods);
+	}
+}
+
 void expansion_finish(struct expansion *x, struct shk_dry_run_request *request)
 {
+	warn_of_autoscalers(x);
 	for (size_t i = 0; i < x->n_notes; i++)
 		x->caveats[x->n_caveats++] = x->notes[i];
 	finish_labels(x, &x->unknown,
@@ -193,7 +214,7 @@ size_t expansion_index(struct expansion *x, const char *kind, const char *name)
 		x->indexed = shk_arena_grow(x->arena, x->indexed, x->index.n, &x->cap_indexed,
 					    sizeof *x->indexed);
 		entry = &x->indexed[x->index.n];
-		entry->n_unread = 0;
+		*entry = (struct indexed_object){.n_unread = 0};
 		(void)shk_map_add(&x->index, key, (uint32_t)x->index.n);
 	}
 	entry->value = x->object.value;
@@ -207,12 +228,16 @@ const json_t *expansion_find(const struct expansion *x, const char *kind, const 
 	return entry ? entry->value : NULL;
 }
 
+/* Returns the current object's entry, or NULL. Adding another entry may move it. */
+static struct indexed_object *find_current(const struct expansion *x)
+{
+	return x->object.name ? look_up(x, index_key(x, x->object.kind, x->object.name)) : NULL;
+}
+
 /* kubectl applies objects in order, so the last definition of an object is the one that stays. */
 static bool is_superseded(struct expansion *x)
 {
-	const struct manifest_object *object = &x->object;
-	struct indexed_object *entry =
-	    object->name ? look_up(x, index_key(x, object->kind, object->name)) : NULL;
+	struct indexed_object *entry = find_current(x);
 
 	if (!entry || --entry->n_unread == 0)
 		return false;
@@ -254,8 +279,8 @@ static void add_channel_template(struct expansion *x)
 		};
 }
 
-/* Charts with an autoscaler usually omit replicas, which then counts as 1. */
-static void warn_of_autoscaler(struct expansion *x, const char *min_path)
+/* Its target may come later in the input. */
+static void add_autoscaler(struct expansion *x, const char *min_path)
 {
 	const json_t *ref = member_at(x->object.value, "spec.scaleTargetRef");
 	const char *kind = text_clip(x->arena, member_text(ref, "kind"));
@@ -263,15 +288,16 @@ static void warn_of_autoscaler(struct expansion *x, const char *min_path)
 	const struct indexed_object *target =
 	    look_up(x, shk_arena_printf(x->arena, "apps/%s/%s/%s", kind ? kind : "Deployment",
 					x->object.namespace_, name ? name : ""));
-	const json_t *replicas = target ? member_at(target->value, "spec.replicas") : NULL;
-	long long placed = replicas ? json_integer_value(replicas) : 1;
-	long long least = json_integer_value(member_at(x->object.value, min_path));
 
-	if (target && least > placed)
-		expansion_warn(
-		    x,
-		    "it scales its target to at least %lld replicas, but the dry run places %lld",
-		    least, placed);
+	if (!target)
+		return;
+	x->autoscalers = shk_arena_grow(x->arena, x->autoscalers, x->n_autoscalers,
+					&x->cap_autoscalers, sizeof *x->autoscalers);
+	x->autoscalers[x->n_autoscalers++] = (struct autoscaler){
+	    .label = x->object.label,
+	    .target = (size_t)(target - x->indexed),
+	    .min_replicas = json_integer_value(member_at(x->object.value, min_path)),
+	};
 }
 
 enum shk_status expansion_add_claim(const struct spot *spot, const json_t *value, bool is_template,
@@ -412,7 +438,10 @@ static enum shk_status add_workload(const struct spot *spot, const struct worklo
 
 	size_t first_pod = x->n;
 	enum shk_status status = kind ? expand_workload(spot, kind, x) : expand_pod(spot, x);
+	struct indexed_object *entry = find_current(x);
 
+	if (entry)
+		entry->n_pods = x->n - first_pod;
 	if (!status)
 		expansion_add_workload(x, first_pod);
 	if (status || x->has_devices)
@@ -460,9 +489,9 @@ static enum shk_status expand_object(const struct spot *spot, struct expansion *
 	if (add_storage(x))
 		return SHK_OK;
 	if (is_kind(object, "autoscaling", "HorizontalPodAutoscaler"))
-		warn_of_autoscaler(x, "spec.minReplicas");
+		add_autoscaler(x, "spec.minReplicas");
 	if (is_kind(object, "keda.sh", "ScaledObject"))
-		warn_of_autoscaler(x, "spec.minReplicaCount");
+		add_autoscaler(x, "spec.minReplicaCount");
 	if (is_kind(object, "resource.nvidia.com", "ComputeDomain"))
 		add_channel_template(x);
 	return add_other(spot, x);

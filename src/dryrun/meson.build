@@ -7,7 +7,7 @@ lib_dryrun_pure = static_library('dryrun_pure',
 dryrun_inc = [inc, include_directories('..')]
 lib_dryrun = static_library('dryrun',
   'expansion.c', 'expansion_checks.c', 'expansion_controllers.c', 'expansion_pods.c',
-  'expansion_schema.c', 'gpu_search.c',
+  'expansion_schema.c', 'expansion_sizes.c', 'gpu_search.c',
   'inference.c', 'inference_counts.c', 'inference_specs.c', 'report.c',
   'workload.c', 'workload_defaults.c', 'workload_kinds.c', 'workload_wrappers.c',
   include_directories: dryrun_inc, dependencies: [base, core, wire])

@@ -185,12 +185,15 @@ enum shk_status shk_dry_run_check_body(const struct shk_buf *body, struct shk_er
 	return SHK_OK;
 }
 
-enum shk_status shk_dry_run_decode(struct shk_sv text, bool yaml_allowed,
-				   const char *default_namespace, struct shk_arena *arena,
-				   struct shk_dry_run_request *ret_request, struct shk_error *err)
+enum shk_status shk_dry_run_decode_for(const struct shk_plan_cluster *cluster, struct shk_sv text,
+				       bool yaml_allowed, const char *default_namespace,
+				       struct shk_arena *arena,
+				       struct shk_dry_run_request *ret_request,
+				       struct shk_error *err)
 {
 	struct spot root = spot_root(arena, err);
-	struct shk_dry_run_request request = {.order.options = {.max_nodes = DEFAULT_MAX_NODES}};
+	struct shk_dry_run_request request = {
+	    .order = {.cluster = *cluster, .options = {.max_nodes = DEFAULT_MAX_NODES}}};
 	const char *namespace_ = default_namespace ? default_namespace : "default";
 	struct expansion expansion;
 	json_t *documents;
@@ -202,11 +205,19 @@ enum shk_status shk_dry_run_decode(struct shk_sv text, bool yaml_allowed,
 
 	if (status)
 		return status;
-	expansion_init(&expansion, namespace_, arena);
+	expansion_init(&expansion, cluster, namespace_, arena);
 	status = read_documents(&root, text, documents, &expansion, &request);
 	expansion_finish(&expansion, &request);
 	json_decref(documents);
 	if (!status)
 		*ret_request = request;
 	return status;
+}
+
+enum shk_status shk_dry_run_decode(struct shk_sv text, bool yaml_allowed,
+				   const char *default_namespace, struct shk_arena *arena,
+				   struct shk_dry_run_request *ret_request, struct shk_error *err)
+{
+	return shk_dry_run_decode_for(&(struct shk_plan_cluster){.n_pods = 0}, text, yaml_allowed,
+				      default_namespace, arena, ret_request, err);
 }

@@ -273,12 +273,15 @@ static void dry_run_plans_and_leaves_nothing(void **state)
 	    "\"hypotheticalNodes\":[{\"like\":\"n1\",\"count\":2},{\"like\":\"n1\",\"count\":1}]}";
 	struct rig *rig = *state;
 	const struct shk_edition *edition = shk_service_edition(rig->service);
+	const struct shk_plan_cluster cluster =
+	    shk_service_plan_cluster(rig->service, edition, &rig->arena);
 	struct shk_dry_run_request request;
 	struct shk_hypothetical wrong = {"n9", 1};
 	struct shk_plan plan;
 	struct shk_error err;
 
-	assert_int_equal(shk_dry_run_decode(shk_sv(text), false, NULL, &rig->arena, &request, &err),
+	assert_int_equal(shk_dry_run_decode_for(&cluster, shk_sv(text), false, NULL, &rig->arena,
+						&request, &err),
 			 SHK_OK);
 	assert_int_equal(
 	    shk_service_dry_run(rig->service, edition, &request, &rig->arena, &plan, &err), SHK_OK);
