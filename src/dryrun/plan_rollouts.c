@@ -1,0 +1,207 @@
+/* plan_rollouts.c - whether the rolling updates of a dry run evict pods or stall.
+ *
+ * shikirid cannot see a Deployment's old template, so this assumes that it has changed. The
+ * Deployment controller first scales the old ReplicaSet to the new replicas. It then has up to
+ * n_pods + n_extra pods, besides those that terminate. The steps with the most old pods and with
+ * all the new ones need the most room. */
+#include "plan_priv.h"
+
+#include "shikiri/core/fit.h"
+#include "shikiri/core/leaving.h"
+
+/* This is one update in progress. */
+struct progress {
+	struct planner *planner;
+	const struct shk_rollout *rollout;
+	struct update *update;
+	struct shk_draft_change *old; /* These old pods are in the draft. */
+	size_t n_old;
+	size_t n_new;
+	bool grows; /* A new pod may not fit in the place of an old one. */
+};
+
+static bool has_evicted(const struct shk_draft *draft, size_t first_change)
+{
+	for (size_t i = first_change; i < draft->n_changes; i++) {
+		if (draft->changes[i].sign < 0 && !draft->changes[i].pod->deleting)
+			return true;
+	}
+	return false;
+}
+
+/* Returns whether the pod got a place without an eviction. */
+static bool place(struct progress *progress, const struct shk_pod *pod)
+{
+	struct planner *planner = progress->planner;
+	size_t before = planner->draft.n_changes;
+	struct shk_plan_pod row;
+
+	if (progress->update->evicts)
+		return false;
+	if (!planner->running_groups)
+		planner->running_groups =
+		    shk_running_groups_new(planner->draft.pods, planner->arena);
+	shk_planner_plan_pod(planner, pod, &row);
+	progress->update->evicts = has_evicted(&planner->draft, before);
+	return !progress->update->evicts && planner->draft.n_changes > before;
+}
+
+/* Places new pods until there are n, or until one evicts or does not fit. */
+static void start_new(struct progress *progress, size_t n)
+{
+	while (progress->n_new < n && place(progress, progress->rollout->pods[progress->n_new]))
+		progress->n_new++;
+}
+
+/* A running pod's constraints are not known, so a further one gets those of a new pod. */
+static void start_old(struct progress *progress)
+{
+	const struct shk_draft *draft = &progress->planner->draft;
+
+	while (progress->n_old > 0 && progress->n_old < progress->rollout->n_pods) {
+		const struct shk_pod *model = progress->old[0].pod;
+		struct shk_pod *pod = SHK_NEW(progress->planner->arena, struct shk_pod);
+
+		*pod = *progress->rollout->pods[progress->n_old];
+		pod->uid = shk_arena_printf(progress->planner->arena, "%s/old", pod->uid);
+		pod->needs = model->needs;
+		pod->n_needs = model->n_needs;
+		pod->load = model->load;
+		pod->grace_s = model->grace_s;
+		if (!place(progress, pod))
+			return;
+		progress->old[progress->n_old++] = draft->changes[draft->n_changes - 1];
+	}
+}
+
+/* Of the old pods after the first n_kept, this removes those that stop within patience_s. */
+static void stop_old(struct progress *progress, size_t n_kept, int64_t patience_s)
+{
+	struct planner *planner = progress->planner;
+
+	for (size_t i = progress->n_old; i-- > n_kept;) {
+		const struct shk_draft_change one = progress->old[i];
+
+		if (one.pod->grace_s > patience_s)
+			continue;
+		shk_draft_remove_pod(&planner->draft, one.pod, one.node);
+		progress->old[i] = progress->old[--progress->n_old];
+	}
+}
+
+static bool takes_place_of(const struct shk_view *view, const struct shk_pod *pod,
+			   const struct shk_pod *old)
+{
+	const struct shk_node *node = shk_view_node(view, old->node_name);
+
+	for (size_t i = 0; i < pod->n_needs; i++) {
+		if (pod->needs[i].count > shk_pod_request(old, pod->needs[i].resource))
+			return false;
+	}
+	return pod->n_claims == 0 && pod->load.cpu_milli <= old->load.cpu_milli &&
+	       pod->load.memory_bytes <= old->load.memory_bytes &&
+	       pod->load.storage_bytes <= old->load.storage_bytes &&
+	       (!node || shk_fit_is_eligible(&(struct shk_claim){.pod = pod}, node));
+}
+
+static struct progress begin(struct planner *planner, const struct shk_rollout *rollout,
+			     struct update *update)
+{
+	const struct shk_pod *admitted = shk_planner_admit(planner, rollout->pods[0])->pod;
+	struct progress progress = {
+	    .planner = planner,
+	    .rollout = rollout,
+	    .update = update,
+	    .old = SHK_NEW_ARRAY(planner->arena, update->old.n + rollout->n_pods,
+				 struct shk_draft_change),
+	    .n_old = update->old.n,
+	};
+
+	for (size_t i = 0; i < update->old.n; i++) {
+		const struct shk_pod *pod = update->old.items[i];
+
+		progress.old[i] = (struct shk_draft_change){.pod = pod, .node = pod->node_name};
+		progress.grows |= !takes_place_of(planner->start, admitted, pod);
+	}
+	return progress;
+}
+
+/* --- the steps ------------------------------------------------------------------------------- */
+
+static void scale_down(struct progress *progress)
+{
+	stop_old(progress, progress->rollout->n_pods, SHK_AWAITED_S);
+}
+
+static void await_first_pod(struct progress *progress)
+{
+	progress->update->lacks_room =
+	    progress->rollout->awaits_extra &&
+	    !shk_planner_fits(progress->planner, progress->rollout->pods[0]);
+}
+
+static void take_first_step(struct progress *progress)
+{
+	size_t n = progress->rollout->n_pods;
+	size_t n_extra = progress->rollout->n_extra;
+	size_t n_old = progress->n_old < n ? progress->n_old : n;
+
+	start_new(progress, n_old > n_extra ? n + n_extra - n_old : n);
+}
+
+/* Pods that take the places of quick ones need no more room than in the first step. */
+static void take_last_step(struct progress *progress)
+{
+	bool is_slow = false;
+
+	for (size_t i = 0; i < progress->n_old; i++)
+		is_slow |= progress->old[i].pod->grace_s > SHK_AWAITED_S;
+	if (!progress->grows && !is_slow)
+		return;
+	stop_old(progress, progress->rollout->n_extra, SHK_AWAITED_S);
+	start_new(progress, progress->rollout->n_pods);
+}
+
+/* The last old pod stays until all the new ones run. */
+static void await_last_pod(struct progress *progress)
+{
+	if (!progress->grows || !progress->rollout->awaits_extra)
+		return;
+	stop_old(progress, 1, INT64_MAX);
+	start_new(progress, progress->rollout->n_pods);
+	if (progress->n_new == progress->rollout->n_pods)
+		return;
+	/* If the pod does not fit without that one either, its own verdict says so. */
+	stop_old(progress, 0, INT64_MAX);
+	progress->update->lacks_room |=
+	    shk_planner_fits(progress->planner, progress->rollout->pods[progress->n_new]);
+}
+
+/* The updates run at the same time, so each sees the pods of the others. Those pods are not in the
+ * report, so their nodes are not listed and their caveats are dropped. */
+void shk_planner_try_updates(struct planner *planner, struct update *updates)
+{
+	static void (*const steps[])(struct progress *) = {scale_down,      start_old,
+							   await_first_pod, take_first_step,
+							   take_last_step,  await_last_pod};
+	const struct shk_plan_order *order = planner->order;
+	struct progress *all = SHK_NEW_ARRAY(planner->arena, order->n_workloads, struct progress);
+	size_t before = planner->draft.n_changes;
+	size_t max_nodes = planner->max_nodes;
+	size_t n = 0;
+
+	for (size_t i = 0; i < order->n_workloads; i++) {
+		if (order->workloads[i].rollout.n_pods > 0 && updates[i].n_running > 0)
+			all[n++] = begin(planner, &order->workloads[i].rollout, &updates[i]);
+	}
+	planner->max_nodes = 0;
+	for (size_t step = 0; step < sizeof steps / sizeof steps[0]; step++) {
+		for (size_t i = 0; i < n; i++)
+			steps[step](&all[i]);
+	}
+	planner->max_nodes = max_nodes;
+	shk_draft_undo(&planner->draft, before);
+	planner->n_caveats = 0;
+	shk_map_init(&planner->caveat_set, planner->arena, 0);
+	(void)shk_planner_examine(planner, 0); /* It says again if a search was cut short. */
+}
