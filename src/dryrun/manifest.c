@@ -78,26 +78,165 @@ static const char *admitted_scheduler(const struct shk_view *view, const struct 
 	return name;
 }
 
-static void check_scheduler(struct warnings *w, const struct shk_manifest *manifest,
-			    const char *workload, const char *name)
+static bool is_listed(const char *name, const char *const *names, size_t n)
 {
-	for (size_t i = 0; i < manifest->n_schedulers; i++) {
-		if (strcmp(manifest->schedulers[i], name) == 0)
-			return;
+	for (size_t i = 0; i < n; i++) {
+		if (strcmp(names[i], name) == 0)
+			return true;
 	}
-	if (manifest->n_schedulers > 0)
+	return false;
+}
+
+static void check_scheduler(struct warnings *w, const struct shk_manifest *manifest,
+			    const struct shk_view *view, const struct shk_pod *pod,
+			    const char *workload)
+{
+	const char *name = admitted_scheduler(view, pod);
+
+	if (manifest->n_schedulers > 0
+		? is_listed(name, manifest->schedulers, manifest->n_schedulers)
+		: strcmp(name, SHK_SECOND_SCHEDULER) == 0)
+		return;
+	/* Such a namespace may have no tenant, and shikiri would then never place its pods. */
+	if (shk_namespace_is_exempt(view->tenancy, pod->namespace_))
+		warn(w, workload,
+		     shk_arena_printf(w->arena,
+				      "namespace %s is exempt, so the verdict applies only if "
+				      "scheduler %s calls shikiri",
+				      pod->namespace_, name));
+	else if (manifest->n_schedulers > 0)
 		warn(
 		    w, workload,
 		    shk_arena_printf(w->arena,
 				     "scheduler %s is not known to call shikiri, so the pods would "
 				     "bypass it or be refused at admission; set schedulerName: %s",
 				     name, manifest->schedulers[0]));
-	else if (strcmp(name, "default-scheduler") != 0 && strcmp(name, SHK_SECOND_SCHEDULER) != 0)
+	else if (strcmp(name, "default-scheduler") != 0)
 		warn(w, workload,
 		     shk_arena_printf(w->arena,
 				      "with schedulerName %s the pods bypass shikiri, unless that "
 				      "scheduler has shikiri as an extender",
 				      name));
+}
+
+/* --- admission ------------------------------------------------------------------------------- */
+
+static const struct {
+	const char *policy;
+	bool is_for_gpu_pods;
+	const char *text;
+} rules[SHK_RULE_COUNT] = {
+    [SHK_RULE_NODE_NAME] = {SHK_PODS_POLICY, true,
+			    "a GPU pod with nodeName; use nodeSelector or affinity"},
+    [SHK_RULE_NO_GRACE] =
+	{SHK_PODS_POLICY, true,
+	 "a GPU pod with terminationGracePeriodSeconds: 0 if it has several "
+	 "containers, a postStart hook, an image volume or a probe's grace period "
+	 "above 30 seconds; set at least 1"},
+    [SHK_RULE_VARIABLE] =
+	{SHK_VARIABLE_POLICY, false,
+	 "a pod with NVIDIA_VISIBLE_DEVICES; remove the variable, and request any "
+	 "GPUs as resources"},
+    [SHK_RULE_ANNOTATION] =
+	{SHK_ANNOTATION_POLICY, false,
+	 "a pod with an annotation of nvidia.cdi.k8s.io; remove it, and request "
+	 "any GPUs as resources"},
+};
+
+/* This is the state of admission while it judges one pod after another. */
+struct admission {
+	struct warnings *w;
+	const struct shk_view *view;
+	const struct shk_plan_cluster *cluster;
+	struct shk_map existing; /* It has "namespace/name" of the cluster's pods, once needed. */
+	const char *rejection;   /* It says why the current pod is rejected, or is NULL. */
+};
+
+static bool exists(struct admission *admission, const struct shk_pod *pod)
+{
+	const struct shk_plan_cluster *cluster = admission->cluster;
+	struct shk_arena *arena = admission->w->arena;
+
+	for (size_t i = admission->existing.n > 0 ? cluster->n_pods : 0; i < cluster->n_pods; i++)
+		(void)shk_map_add(&admission->existing,
+				  shk_arena_printf(arena, "%s/%s", cluster->pods[i]->namespace_,
+						   cluster->pods[i]->name),
+				  0);
+	return shk_map_find(&admission->existing,
+			    shk_arena_printf(arena, "%s/%s", pod->namespace_, pod->name), NULL);
+}
+
+/* The pod breaks a rule of that policy. In doubt, that is only a warning. */
+static void report_breach(struct admission *admission, const struct shk_pod *pod,
+			  const struct shk_pod_origin *origin, const char *policy, const char *text)
+{
+	const struct shk_view *view = admission->view;
+	struct shk_arena *arena = admission->w->arena;
+
+	if (!view->not_ready && !origin->is_inferred &&
+	    shk_doors_enforce(view->doors, view->tenancy, policy, pod->namespace_) &&
+	    !(origin->is_bare && exists(admission, pod)))
+		admission->rejection = admission->rejection
+					   ? shk_arena_printf(arena, "%s. It also rejects %s",
+							      admission->rejection, text)
+					   : shk_arena_printf(arena, "admission rejects %s", text);
+	else if (!shk_policy_is_infrastructure(view->policy, pod->namespace_) &&
+		 !shk_namespace_is_exempt(view->tenancy, pod->namespace_))
+		warn(admission->w, origin->workload,
+		     shk_arena_printf(arena, "in a guarded namespace, admission rejects %s", text));
+}
+
+/* shikirid may not have had a call from each scheduler, so the policy's own list decides. A webhook
+ * may still replace the default name. */
+static const char *find_third_scheduler(const struct shk_view *view, const struct shk_pod *pod,
+					struct shk_arena *arena)
+{
+	const struct shk_door *policy = shk_doors_policy(view->doors, SHK_PODS_POLICY);
+	const char *name = pod->scheduler_name;
+
+	if (!policy || policy->n_schedulers == 0 || !name ||
+	    strcmp(name, "default-scheduler") == 0 ||
+	    is_listed(name, policy->schedulers, policy->n_schedulers))
+		return NULL;
+	return shk_arena_printf(arena, "a GPU pod for scheduler %s; set schedulerName: %s", name,
+				policy->schedulers[0]);
+}
+
+void shk_pod_invalidate(struct shk_pod *pod, const char *fault, struct shk_arena *arena)
+{
+	struct shk_need *need = SHK_NEW(arena, struct shk_need);
+
+	*need = (struct shk_need){.resource = SHK_RESOURCE_GPU, .is_meant = true, .fault = fault};
+	pod->needs = need;
+	pod->n_needs = 1;
+	pod->n_claims = 0; /* an unknown claim would take precedence */
+}
+
+/* Returns the pod, or an invalid copy if admission is known to reject it. */
+static const struct shk_pod *admit(struct admission *admission, const struct shk_pod *pod,
+				   const struct shk_pod_origin *origin, bool has_gpus)
+{
+	struct shk_arena *arena = admission->w->arena;
+	const char *third = has_gpus ? find_third_scheduler(admission->view, pod, arena) : NULL;
+
+	admission->rejection = NULL;
+	/* An invalid pod keeps its fault, and may only seem to have GPUs. */
+	if (pod->n_needs > 0 && pod->needs[0].fault)
+		return pod;
+	for (size_t i = 0; i < SHK_RULE_COUNT; i++) {
+		if (origin->breaks[i] && (has_gpus || !rules[i].is_for_gpu_pods))
+			report_breach(admission, pod, origin, rules[i].policy, rules[i].text);
+	}
+	if (third)
+		report_breach(admission, pod, origin, SHK_PODS_POLICY, third);
+	if (!admission->rejection)
+		return pod;
+
+	struct shk_pod *copy = SHK_NEW(arena, struct shk_pod);
+
+	*copy = *pod;
+	shk_pod_invalidate(copy, admission->rejection, arena);
+	return copy;
 }
 
 /* --- PriorityClasses ------------------------------------------------------------------------- */
@@ -224,12 +363,14 @@ bool shk_manifest_resolve(struct shk_manifest *manifest, struct shk_view *view,
 			  struct shk_plan_order *order, struct shk_arena *arena)
 {
 	struct warnings w = {.arena = arena};
+	struct admission admission = {.w = &w, .view = view, .cluster = &order->cluster};
 	struct pods pods = {
 	    .items = SHK_NEW_ARRAY(arena, SHK_DRY_RUN_MAX_PODS + 1, const struct shk_pod *),
 	    .origins =
 		SHK_NEW_ARRAY(arena, SHK_DRY_RUN_MAX_PODS + 1, const struct shk_pod_origin *)};
 
 	shk_map_init(&w.seen, arena, 0);
+	shk_map_init(&admission.existing, arena, 0);
 	add_priority_classes(&w, manifest, view);
 	for (size_t i = 0; i < order->n_pods && pods.n <= SHK_DRY_RUN_MAX_PODS; i++) {
 		const struct shk_pod_origin *origin = &manifest->origins[i];
@@ -245,16 +386,9 @@ bool shk_manifest_resolve(struct shk_manifest *manifest, struct shk_view *view,
 				 "its %s seems to ask another tool for a GPU, which "
 				 "shikiri does not count; request a GPU resource instead",
 				 origin->gpu_hint));
-		if (has_gpus && origin->inadmissible &&
-		    !shk_policy_is_infrastructure(view->policy, pod->namespace_))
-			warn(&w, origin->workload,
-			     shk_arena_printf(
-				 arena,
-				 "in a guarded namespace, admission rejects a GPU pod with %s",
-				 origin->inadmissible));
-		if (has_gpus && !origin->is_placeholder)
-			check_scheduler(&w, manifest, origin->workload,
-					admitted_scheduler(view, pod));
+		pod = admit(&admission, pod, origin, has_gpus);
+		if (has_gpus && !origin->is_placeholder && !admission.rejection)
+			check_scheduler(&w, manifest, view, pod, origin->workload);
 		/* One pod stands for a DaemonSet without GPUs, or if its nodes are unknown. */
 		if (has_gpus && origin->is_per_node && !pod->node_name && !view->not_ready &&
 		    !(pod->placement && pod->placement->is_unclear))

@@ -18,7 +18,7 @@ const char *shk_kube_kind_name(enum shk_kube_kind kind)
 	    [SHK_KUBE_DEVICE_CLASSES] = "deviceclasses",
 	    [SHK_KUBE_SLICES] = "resourceslices",
 	    [SHK_KUBE_CLAIMS] = "resourceclaims",
-	    [SHK_KUBE_POLICIES] = "validatingadmissionpolicies",
+	    [SHK_KUBE_POLICIES] = SHK_POLICIES_RESOURCE,
 	    [SHK_KUBE_POLICY_BINDINGS] = "validatingadmissionpolicybindings",
 	    [SHK_KUBE_NETWORK_POLICIES] = "networkpolicies",
 	    [SHK_KUBE_BUDGETS] = "poddisruptionbudgets",

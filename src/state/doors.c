@@ -46,12 +46,8 @@ static struct shk_doors_object *make_doors(const struct shk_door *from, size_t n
 	    .items = items,
 	    .n = n,
 	};
-	for (size_t i = 0; i < n; i++) {
+	for (size_t i = 0; i < n; i++)
 		copy_door(&from[i], &object->arena, &items[i]);
-		object->doors.has_policy |=
-		    shk_str_equals(items[i].name, SHK_PODS_POLICY) &&
-		    shk_str_equals(items[i].resource, shk_kube_kind_name(SHK_KUBE_POLICIES));
-	}
 	return object;
 }
 

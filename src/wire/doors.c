@@ -2,6 +2,8 @@
 #include "shikiri/wire/cluster.h"
 #include "shikiri/wire/watch.h"
 
+#include <string.h>
+
 #include "document.h"
 #include "objects.h"
 #include "tree.h"
@@ -16,6 +18,8 @@ struct door_spec {
 	const char *const *actions;
 	size_t n_actions;
 	struct places places;
+	const char **schedulers;
+	size_t n_schedulers;
 };
 
 struct door_draft {
@@ -37,6 +41,46 @@ static enum shk_status read_narrowing(const struct spot *spot, const struct fiel
 
 	(void)spot;
 	*is_narrowed = *is_narrowed || json_object_size(value) + json_array_size(value) > 0;
+	return SHK_OK;
+}
+
+/* YAML reads a list of names as CEL does. Any other expression leaves the schedulers unknown. */
+static void parse_schedulers(const char *expression, struct shk_arena *arena,
+			     struct door_spec *spec)
+{
+	struct shk_error ignored;
+	json_t *documents;
+
+	if (!expression || tree_parse_manifests(shk_sv(expression), &documents, &ignored))
+		return;
+
+	const json_t *list = json_array_get(documents, 0);
+	size_t n = json_array_size(list);
+
+	spec->schedulers = SHK_NEW_ARRAY(arena, n, const char *);
+	spec->n_schedulers = n;
+	for (size_t i = 0; i < n; i++) {
+		const char *name = json_string_value(json_array_get(list, i));
+
+		spec->schedulers[i] = shk_arena_strdup(arena, name);
+		/* CEL takes a word without quotes for a variable. */
+		if (!name || !(strstr(expression, shk_arena_printf(arena, "'%s'", name)) ||
+			       strstr(expression, shk_arena_printf(arena, "\"%s\"", name))))
+			spec->n_schedulers = 0;
+	}
+	json_decref(documents);
+}
+
+static enum shk_status read_variables(const struct spot *spot, const struct field *field,
+				      const json_t *value, void *target)
+{
+	(void)field;
+	for (size_t i = 0; i < json_array_size(value); i++) {
+		const json_t *variable = json_array_get(value, i);
+
+		if (shk_str_equals(member_text(variable, "name"), "schedulers"))
+			parse_schedulers(member_text(variable, "expression"), spot->arena, target);
+	}
 	return SHK_OK;
 }
 
@@ -67,8 +111,8 @@ static const struct field spec_fields[] = {
      .read = read_object,
      .offset = offsetof(struct door_spec, places),
      .rule = &places_shape},
-    {.key = "variables", .read = read_ignored}, /* these two are for reports */
-    {.key = "ingress", .read = read_ignored},
+    {.key = "variables", .read = read_variables},
+    {.key = "ingress", .read = read_ignored}, /* This one is for reports. */
 };
 
 static const struct shape spec_shape = {SHAPE_FIELDS(spec_fields)};
@@ -88,13 +132,13 @@ static const struct field door_fields[] = {
 
 const struct shape shk_door_shape = {SHAPE_FIELDS(door_fields)};
 
-static bool binds_pods(const struct door_spec *spec)
+static const char *find_enforced(const struct door_spec *spec)
 {
 	bool denies = false;
 
 	for (size_t i = 0; i < spec->n_actions; i++)
 		denies = denies || shk_str_equals(spec->actions[i], "Deny");
-	return denies && !spec->places.is_narrowed && shk_str_equals(spec->policy, SHK_PODS_POLICY);
+	return denies && !spec->places.is_narrowed ? spec->policy : NULL;
 }
 
 enum shk_status shk_door_decode(struct shk_sv text, const char *resource, struct shk_arena *arena,
@@ -117,7 +161,9 @@ enum shk_status shk_door_decode(struct shk_sv text, const char *resource, struct
 		    .name = draft.meta.name,
 		    .resource_version = draft.meta.resource_version,
 		    .text = shk_arena_strndup(arena, text.data, text.len),
-		    .binds_pods = binds_pods(&draft.spec),
+		    .enforces = find_enforced(&draft.spec),
+		    .schedulers = draft.spec.schedulers,
+		    .n_schedulers = draft.spec.n_schedulers,
 		    .namespaces = draft.spec.places.namespaces,
 		    .sets_scheduler = shk_str_equals(
 			shk_labels_get(&draft.meta.labels, SHK_LABEL_SETS_SCHEDULER), "true"),

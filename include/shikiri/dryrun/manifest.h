@@ -20,10 +20,13 @@ struct shk_manifest {
 };
 
 /* Prepares the caller's copies of manifest, view and order for shk_plan_run: adds the
- * PriorityClasses, expands DaemonSets and collects warnings. false: that makes more than
- * SHK_DRY_RUN_MAX_PODS pods. */
+ * PriorityClasses, expands DaemonSets, invalidates the pods that admission rejects and collects
+ * warnings. false: that makes more than SHK_DRY_RUN_MAX_PODS pods. */
 bool shk_manifest_resolve(struct shk_manifest *manifest, struct shk_view *view,
 			  struct shk_plan_order *order, struct shk_arena *arena) SHK_MUST_CHECK;
+
+/* Gives the pod the verdict Invalid, with fault as the detail. */
+void shk_pod_invalidate(struct shk_pod *pod, const char *fault, struct shk_arena *arena);
 
 /* Puts the manifest's caveats before those of the plan. */
 void shk_manifest_annotate(const struct shk_manifest *manifest, struct shk_plan *plan,

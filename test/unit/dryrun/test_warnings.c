@@ -26,7 +26,7 @@ static void admission_may_set_the_scheduler_name(void **state)
 		const char *warning;
 	} rows[] = {
 	    {{.sets_scheduler = true}, NULL},
-	    {{.binds_pods = true}, "set schedulerName"},
+	    {{.enforces = SHK_PODS_POLICY}, "set schedulerName"},
 	    {{.sets_scheduler = true, .namespaces = {&guarded, 1}}, "set schedulerName"},
 	};
 	static struct shk_doors doors = {.is_known = true, .n = 1};
@@ -38,6 +38,39 @@ static void admission_may_set_the_scheduler_name(void **state)
 	for (size_t i = 0; i < N(rows); i++) {
 		doors.items = &rows[i].door;
 		const struct shk_manifest manifest = resolve(gpu_pod("p", "a", 1), &origin, 1);
+
+		expect_text(manifest.caveats, manifest.n_caveats, rows[i].warning);
+	}
+}
+
+static void a_pod_is_invalid_only_while_the_policies_are_known(void **state)
+{
+	static const struct shk_door items[] = {
+	    {.resource = SHK_POLICIES_RESOURCE, .name = SHK_VARIABLE_POLICY},
+	    {.enforces = SHK_VARIABLE_POLICY}};
+	static const struct shk_namespace namespaces[] = {{.name = "a"}};
+	static const struct {
+		bool is_known;
+		const char *not_ready;
+		const char *warning;
+	} rows[] = {
+	    {true, NULL, NULL},
+	    {false, NULL, "admission rejects"},
+	    {true, "stale", "admission rejects"},
+	};
+	static struct shk_doors doors = {.items = items, .n = N(items)};
+	static struct shk_tenancy tenancy;
+	const struct shk_pod_origin origin = {"Job/j", .breaks[SHK_RULE_VARIABLE] = true};
+
+	(void)state;
+	town_settle(&town);
+	shk_tenancy_build(&town.arena, town.draft.view.tenancy->documents, namespaces, 1, &tenancy);
+	town.draft.view.tenancy = &tenancy;
+	town.draft.view.doors = &doors;
+	for (size_t i = 0; i < N(rows); i++) {
+		doors.is_known = rows[i].is_known;
+		town.draft.view.not_ready = rows[i].not_ready;
+		const struct shk_manifest manifest = resolve(gpu_pod("p", "a", 0), &origin, 1);
 
 		expect_text(manifest.caveats, manifest.n_caveats, rows[i].warning);
 	}
@@ -135,6 +168,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 	    TEST(admission_may_set_the_scheduler_name),
+	    TEST(a_pod_is_invalid_only_while_the_policies_are_known),
 	    TEST(misspelled_resources_get_a_suggestion),
 	    TEST(a_daemon_set_has_a_pod_for_each_matching_node),
 	    TEST(ineffective_limits_and_active_grants_get_a_warning),
