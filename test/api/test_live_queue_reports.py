@@ -10,6 +10,7 @@ from live import GPU
 from test_cli import ctl
 from test_dry_run import plan
 from test_dry_run_groups import GROUP, codes, job
+from town import documents, member
 
 POLICY = "apiVersion: shikiri.dev/v1\nkind: Policy\nmetadata: {name: queue}\nspec: {queue: {%s}}\n"
 ON_A = {"kubernetes.io/hostname": "cards-a"}
@@ -60,6 +61,39 @@ def test_a_dry_run_sees_kept_quota(world: live.World) -> None:
     small = shapes.pod("small", {GPU: 1})
     live.eventually(lambda: codes(plan(daemon, small)) == ["Queued"], "the guarantee is kept for the large pod")
     assert codes(plan(daemon, shapes.pod("large", {GPU: 1}))) == ["Fits"]
+
+
+@pytest.mark.parametrize("limit, priority, starts", [
+    ({"guaranteed": "8"}, 1, True), ({"guaranteed": "8"}, 0, False), ({"ceiling": "8"}, 1, False),
+    ({"guaranteed": "6", "lendable": "6", "ceiling": "8"}, 1, True), ({"guaranteed": "6", "lendable": "6", "ceiling": "8"}, 0, False)])
+def test_a_dry_run_gives_the_guarantee_to_the_higher_priority(
+        world: live.World, limit: dict[str, str], priority: int, starts: bool) -> None:
+    world.running("running", "cards-a", {GPU: 2}, ns="nlp", priority=9)
+    large = shapes.pod("large", {GPU: 8}, nodeSelector=ON_A, schedulerName="shikiri")
+    large["metadata"]["creationTimestamp"] = "2020-01-01T00:00:00Z"  # A borrower reserves only after a wait.
+    world.api.create(large)
+    daemon = world.start(documents=documents({"gpuEquivalents": limit}))
+    other = shapes.pod("small", {GPU: 1}, ns="nlp", nodeSelector=ON_A, priority=-1)
+    live.eventually(lambda: codes(plan(daemon, other)) == ["Queued"], "the node is reserved")
+    predicted = codes(plan(daemon, shapes.pod("urgent", {GPU: 6}, nodeSelector=ON_A, priority=priority)))
+    urgent = world.pod("urgent", {GPU: 6}, nodeSelector=ON_A, priority=priority)
+    live.eventually(lambda: "position" in daemon.admin.get(API + "/pods/vision-train/urgent/explanation").text, "the plan has the pod")
+    assert (predicted, daemon.passes(urgent, ["cards-a"])) == ((["Fits"], ["cards-a"]) if starts else (["Queued"], []))
+
+
+def test_a_higher_priority_that_would_borrow_leaves_the_guarantee(world: live.World) -> None:
+    world.running("running", "cards-a", {GPU: 6}, ns="nlp", priority=9)
+    world.pod("large", {GPU: 4}, nodeSelector=ON_A)
+    daemon = world.start(documents=documents({"gpuEquivalents": {"guaranteed": "4", "ceiling": "8"}}))
+    live.eventually(lambda: codes(plan(daemon, shapes.pod("urgent", {GPU: 6}, priority=1))) == ["Queued"], "the quota is kept")
+
+
+def test_a_started_group_keeps_the_guarantee_from_a_higher_priority(world: live.World) -> None:
+    world.running("running", "cards-a", {GPU: 6}, ns="nlp", priority=9)
+    world.api.create_all([member("first", 2, 4, nodeName="cards-b"), member("second", 2, 4, nodeSelector=ON_A, schedulerName="shikiri")])
+    daemon = world.start(documents=documents({"gpuEquivalents": {"guaranteed": "8"}}))
+    live.eventually(lambda: codes(plan(daemon, shapes.pod("small", {GPU: 1}))) == ["Queued"], "the quota is kept")
+    assert codes(plan(daemon, shapes.pod("urgent", {GPU: 1}, priority=1))) == ["Queued"]
 
 
 def test_explain_names_the_deadline_that_lets_a_queued_pod_backfill(world: live.World) -> None:
