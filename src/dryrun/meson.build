@@ -1,7 +1,7 @@
 # A library of its own, so that lint can check its purity.
 lib_dryrun_pure = static_library('dryrun_pure',
   'manifest.c', 'plan.c', 'plan_admission.c', 'plan_groups.c', 'plan_pods.c', 'plan_preempt.c', 'plan_queue.c',
-  'plan_available.c', 'plan_reclaim.c', 'plan_rollouts.c', 'plan_topology.c',
+  'plan_available.c', 'plan_detail.c', 'plan_reclaim.c', 'plan_rollouts.c', 'plan_topology.c',
   include_directories: inc)
 # For the private headers of wire that layers.txt lists.
 dryrun_inc = [inc, include_directories('..')]
