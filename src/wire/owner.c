@@ -139,6 +139,10 @@ struct controller owner_read(struct shk_arena *arena, const json_t *value, struc
 		    (struct controller){reference->owner.kind, reference->owner.name, NULL};
 		if (reference->uid && shk_name_is_uid(shk_sv(reference->uid)))
 			controller.uid = reference->uid;
+		pod->owner_id = (struct shk_workload_id){
+		    .hash = controller.uid ? shk_str_hash(controller.uid) : 0,
+		    .is_own = strcmp(pod->owner.kind, controller.kind) == 0,
+		};
 		if (!pod->node_name)
 			pod->controller =
 			    keep_controller(arena, &controller, reference->api_version);

@@ -13,7 +13,11 @@
 const char *shk_pod_workload(const struct shk_pod *pod, struct shk_arena *arena);
 /* The stored one. An allocation of an earlier release whose pod is gone counts as a bare pod. */
 const char *shk_alloc_workload(const struct shk_alloc *alloc, struct shk_arena *arena);
-/* Sets the allocation's workload and created_s. */
+struct shk_workload_id shk_pod_workload_id(const struct shk_pod *pod);
+/* These two compare workloads of one name. Both are false if the ids cannot tell. */
+bool shk_workloads_are_same(struct shk_workload_id a, struct shk_workload_id b);
+bool shk_workloads_differ(struct shk_workload_id a, struct shk_workload_id b);
+/* Sets the allocation's workload, workload_id and created_s. */
 void shk_alloc_set_origin(struct shk_alloc *alloc, const struct shk_pod *pod,
 			  struct shk_arena *arena);
 /* From creation to bind. -1 if created_s is 0; at most ten years, whatever a clock said. */
@@ -23,6 +27,7 @@ struct shk_ended_pod {
 	const char *namespace_;
 	const char *name;
 	const char *workload;
+	struct shk_workload_id workload_id; /* The ledger does not have it. */
 	const char *tenant;
 	const char *subtenant; /* as in an allocation */
 	const char *node;
