@@ -36,6 +36,13 @@ static struct shk_workload_status *open_row(struct table *table, struct shk_work
 	return &table->items[at];
 }
 
+/* A deleted workload's pods may still terminate while its namesake's wait or run. */
+static void add_live_id(struct shk_workload_status *row, struct shk_workload_id id)
+{
+	row->has_all_runs |= shk_workloads_differ(row->id, id);
+	row->id = id;
+}
+
 /* A force-deleted pod may have no deadline, and then comes last. */
 static void add_terminating(struct shk_workload_status *row, const struct shk_alloc *alloc,
 			    enum shk_end_reason reason)
@@ -64,6 +71,7 @@ static void add_running(struct table *table, const struct shk_alloc *alloc)
 	    alloc->created_s > 0 || alloc->started_s == 0 ? alloc->since_s : alloc->started_s;
 	enum shk_end_reason reason = shk_service_terminating(table->edition, alloc);
 
+	add_live_id(row, alloc->workload_id);
 	if (row->n_running++ == 0 || started_s < row->started_s ||
 	    (started_s == row->started_s && strcmp(alloc->name, row->oldest) < 0)) {
 		row->oldest = alloc->name;
@@ -90,6 +98,7 @@ static void add_pending(struct table *table, const struct shk_pod *pod,
 				.subtenant = explanation->subtenant,
 			    });
 
+	add_live_id(row, shk_pod_workload_id(pod));
 	/* Position 0 wraps around, so pods outside the queue come last. */
 	if (!row->first_pending ||
 	    explanation->queue.position - 1 < row->first_pending->queue.position - 1) {
@@ -145,7 +154,12 @@ static void add_ended(struct table *table, const struct shk_ended_workload *ende
 				.ended_s = ended->ended_s,
 				.is_borrowed = pod->was_borrowed,
 			    });
+	bool is_live = row->n_running + row->n_pending > 0;
 
+	if (!row->has_all_runs && shk_workloads_differ(row->id, ended->id))
+		return;
+	row->has_all_runs |=
+	    ended->has_all_runs || (is_live && !shk_workloads_are_same(row->id, ended->id));
 	row->n_ended = ended->n_pods;
 	row->ended = pod;
 }

@@ -98,7 +98,9 @@ static void write_workload(const struct shk_workload_status *workload, struct sh
 	write_pending_seconds(json, workload->pending_s);
 	shk_json_string(json, "endReason", shk_end_reason_name(reason));
 	shk_json_string(json, "endMessage", shk_end_reason_text(reason));
+	write_time_or_null(json, "endReasonTime", workload->ended ? workload->ended->ended_s : 0);
 	shk_json_bool(json, "evicted", shk_end_reason_is_eviction(reason));
+	shk_json_bool(json, "allRuns", workload->has_all_runs);
 	shk_json_string(json, "pod", workload->pod);
 	shk_json_object_end(json);
 }

@@ -150,6 +150,9 @@ static struct shk_ended_workload add_pod(const struct shk_ended_workload *before
 	}
 	if (weight_of(pod) > weight_of(&sum.pod))
 		sum.pod = *pod;
+	sum.has_all_runs |= before && !shk_workloads_are_same(sum.id, pod->workload_id);
+	if (pod->workload_id.hash != 0)
+		sum.id = pod->workload_id;
 	sum.n_pods++;
 	if (pod->ended_s > sum.ended_s)
 		sum.ended_s = pod->ended_s;
@@ -159,23 +162,32 @@ static struct shk_ended_workload add_pod(const struct shk_ended_workload *before
 	return sum;
 }
 
+/* Of workloads that are known to differ, a name keeps the one that was created last. */
+static void add_to_workload(struct shk_index *index, const struct shk_ended_pod *pod,
+			    int64_t since_s)
+{
+	const struct shk_ended_workload *before = find_workload(index, pod, since_s);
+	bool is_namesake = before && shk_workloads_differ(before->id, pod->workload_id);
+	struct shk_ended_workload sum;
+
+	if (is_namesake && shk_ended_pod_birth_s(pod) < before->birth_s)
+		return;
+	sum = add_pod(is_namesake ? NULL : before, pod);
+	push(index, &sum, before, since_s);
+}
+
 void shk_world_pod_ended(struct shk_world *world, const struct shk_ended_pod *pod, int64_t now_s)
 {
 	struct shk_edition *edition = world->next;
 	int64_t since_s = now_s - SHK_HISTORY_WORKLOADS_S;
-	struct shk_ended_workload sum;
 
 	if (shk_end_reason_is_eviction(pod->reason)) {
-		sum = add_pod(NULL, pod);
+		const struct shk_ended_workload sum = add_pod(NULL, pod);
+
 		push(&edition->evictions, &sum, NULL, now_s - SHK_HISTORY_EVICTIONS_S);
 	}
-	if (pod->ended_s >= since_s) {
-		const struct shk_ended_workload *before =
-		    find_workload(&edition->ended_workloads, pod, since_s);
-
-		sum = add_pod(before, pod);
-		push(&edition->ended_workloads, &sum, before, since_s);
-	}
+	if (pod->ended_s >= since_s)
+		add_to_workload(&edition->ended_workloads, pod, since_s);
 	world->changed = true;
 }
 

@@ -36,7 +36,7 @@ def of_job(name, job, gpus, kind="Job", age_s=0):
     pod = shapes.pod(name, {GPU: gpus})
     created = datetime.datetime.now(datetime.UTC) - datetime.timedelta(seconds=age_s)
     pod["metadata"].update(creationTimestamp=created.strftime("%Y-%m-%dT%H:%M:%SZ"),
-                           ownerReferences=[{"kind": kind, "name": job, "controller": True}])
+                           ownerReferences=[{"kind": kind, "name": job, "uid": f"uid-{job}", "controller": True}])
     return pod
 
 

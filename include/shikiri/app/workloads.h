@@ -8,7 +8,8 @@
 struct shk_workload_status {
 	const char *key; /* the order of a list */
 	const char *namespace_;
-	const char *workload; /* "Kind/name" */
+	const char *workload;      /* "Kind/name" */
+	struct shk_workload_id id; /* It is that of the pod that was added last. */
 	const char *tenant;
 	const char *subtenant; /* as in an allocation */
 	const char *pod;       /* the one to explain: Pending, terminating, running or ended */
@@ -28,6 +29,7 @@ struct shk_workload_status {
 	int64_t pending_s; /* from creation to the first bind, or until now; -1: unknown */
 	int64_t ended_s;   /* 0 unless all its pods have ended */
 	bool is_borrowed;
+	bool has_all_runs; /* Its figures may be of several workloads of this name. */
 	struct shk_explanation *first_pending; /* for shk_service_explain_briefly; or NULL */
 	const struct shk_ended_pod *ended;     /* why its last pods ended; or NULL */
 };

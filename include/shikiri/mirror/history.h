@@ -12,7 +12,9 @@
 
 /* The ended pods of one workload. A wave is a set of them that ran at the same time. */
 struct shk_ended_workload {
-	struct shk_ended_pod pod; /* the one that tells best why the last wave ended */
+	struct shk_ended_pod pod;  /* the one that tells best why the last wave ended */
+	struct shk_workload_id id; /* It is the last one that was known. */
+	bool has_all_runs;         /* Its pods may be of several workloads of this name. */
 	int64_t n_pods;
 	int64_t birth_s; /* these three are of the pod that was bound first */
 	int64_t created_s;

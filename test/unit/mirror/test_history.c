@@ -114,9 +114,79 @@ static void ends_may_come_out_of_order(void **state)
 	assert_string_equal(shk_edition_evictions(rig->world.next, "v").items[0]->name, "late");
 }
 
+/* The pod is created and bound at ran.from_s. */
+static void end_of(struct rig *rig, struct shk_workload_id id, struct shk_period ran)
+{
+	const struct shk_ended_pod pod = {.namespace_ = "v",
+					  .name = "p",
+					  .workload = "Job/train",
+					  .workload_id = id,
+					  .tenant = "vision",
+					  .node = "n1",
+					  .bound_s = THEN + ran.from_s,
+					  .ended_s = THEN + ran.to_s,
+					  .reason = SHK_END_DELETED};
+
+	shk_world_pod_ended(&rig->world, &pod, pod.ended_s);
+}
+
+static void namesakes_are_replaced_or_marked(void **state)
+{
+	static const struct {
+		struct shk_workload_id first;
+		struct shk_workload_id second;
+		int64_t n_pods;
+		bool has_all_runs;
+	} rows[] = {
+	    {{1, true}, {1, true}, 2, false}, {{1, false}, {1, false}, 2, false},
+	    {{1, true}, {2, true}, 1, false}, {{1, false}, {2, true}, 2, true},
+	    {{1, true}, {2, false}, 2, true}, {{0, true}, {2, true}, 2, true},
+	    {{1, true}, {0, true}, 2, true},  {{0, false}, {0, false}, 2, true},
+	};
+	struct rig *rig = *state;
+
+	for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+		shk_world_history_clear(&rig->world);
+		end_of(rig, rows[i].first, (struct shk_period){0, 10});
+		assert_false(only_workload(rig)->has_all_runs);
+		end_of(rig, rows[i].second, (struct shk_period){20, 30});
+		assert_int_equal(only_workload(rig)->n_pods, rows[i].n_pods);
+		assert_int_equal(only_workload(rig)->has_all_runs, rows[i].has_all_runs);
+	}
+}
+
+static void a_late_pod_of_the_old_namesake_changes_nothing(void **state)
+{
+	struct rig *rig = *state;
+
+	end_of(rig, (struct shk_workload_id){2, true}, (struct shk_period){20, 30});
+	end_of(rig, (struct shk_workload_id){1, true}, (struct shk_period){0, 40});
+	assert_int_equal(only_workload(rig)->n_pods, 1);
+	assert_int_equal(only_workload(rig)->ended_s, THEN + 30);
+}
+
+static void a_mark_stays_until_a_known_namesake_ends(void **state)
+{
+	struct rig *rig = *state;
+
+	end_of(rig, (struct shk_workload_id){1, true}, (struct shk_period){0, 10});
+	end_of(rig, (struct shk_workload_id){0, false}, (struct shk_period){0, 20});
+	end_of(rig, (struct shk_workload_id){1, true}, (struct shk_period){0, 30});
+	assert_true(only_workload(rig)->has_all_runs);
+	end_of(rig, (struct shk_workload_id){0, false}, (struct shk_period){0, 40});
+	end_of(rig, (struct shk_workload_id){2, true}, (struct shk_period){50, 60});
+	assert_false(only_workload(rig)->has_all_runs);
+	assert_int_equal(only_workload(rig)->n_pods, 1);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+	    cmocka_unit_test_setup_teardown(namesakes_are_replaced_or_marked, set_up, tear_down),
+	    cmocka_unit_test_setup_teardown(a_late_pod_of_the_old_namesake_changes_nothing, set_up,
+					    tear_down),
+	    cmocka_unit_test_setup_teardown(a_mark_stays_until_a_known_namesake_ends, set_up,
+					    tear_down),
 	    cmocka_unit_test_setup_teardown(ends_may_come_out_of_order, set_up, tear_down),
 	    cmocka_unit_test_setup_teardown(an_eviction_explains_its_wave_only, set_up, tear_down),
 	    cmocka_unit_test_setup_teardown(one_namespace_displaces_only_its_own, set_up,
