@@ -8,6 +8,7 @@
 struct shk_waste *shk_waste_new(struct shk_arena *arena);
 /* Frees what is not in that arena. Accepts NULL, and a second call. */
 void shk_waste_fini(struct shk_waste *waste);
+void shk_waste_add_running(struct shk_usage *usage, const struct shk_running_pod *pod);
 /* Rows with the same key must follow each other. */
 void shk_waste_add(struct shk_waste *waste, const struct shk_activity *row);
 

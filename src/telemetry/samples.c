@@ -161,12 +161,19 @@ struct interval {
 	int64_t ms;
 };
 
+void shk_samples_subject(const struct shk_pod *pod, char subject[SHK_SUBJECT_SIZE])
+{
+	const struct shk_owner *owner = &pod->owner;
+
+	(void)snprintf(subject, SHK_SUBJECT_SIZE, "%s/%s", owner->kind ? owner->kind : "Pod",
+		       owner->kind ? owner->name : pod->name);
+}
+
 static void count(const struct interval *interval, enum shk_activity_kind kind, int64_t ms,
 		  double activity)
 {
-	const struct shk_owner *owner = &interval->pod->owner;
 	const struct shk_alloc *alloc = interval->alloc;
-	char subject[320];
+	char subject[SHK_SUBJECT_SIZE];
 	struct shk_activity row = {
 	    .kind = kind,
 	    .tenant = alloc->tenant,
@@ -183,8 +190,7 @@ static void count(const struct interval *interval, enum shk_activity_kind kind, 
 		    alloc->node_pool ? "@" : "", alloc->node_pool ? alloc->node_pool : "",
 		    alloc->subtenant ? "/" : "", alloc->subtenant ? alloc->subtenant : "");
 	else
-		(void)snprintf(subject, sizeof subject, "%s/%s", owner->kind ? owner->kind : "Pod",
-			       owner->kind ? owner->name : alloc->name);
+		shk_samples_subject(interval->pod, subject);
 	shk_activity_charge(&row, &alloc->charge, ms, interval->input->now_s);
 	if (activity > 0)
 		row.active_us = (int64_t)((double)row.gpu_us * activity);

@@ -105,6 +105,9 @@ const struct shk_node_sample *shk_samples_node(const struct shk_index *samples, 
 /* Never NULL: a pod without a current sample is unknown. */
 const struct shk_pod_sample *shk_samples_pod(const struct shk_index *samples,
 					     const struct shk_alloc *alloc, int64_t now_ms);
+#define SHK_SUBJECT_SIZE 320
+/* Writes "Kind/name", under which the waste report has the pod's hours. */
+void shk_samples_subject(const struct shk_pod *pod, char subject[SHK_SUBJECT_SIZE]);
 /* From the node's conditions and its current sample. */
 struct shk_gpu_findings shk_samples_findings(const struct shk_index *samples,
 					     const struct shk_node_facts *node, int64_t now_ms,
