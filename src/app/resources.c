@@ -50,6 +50,8 @@ struct shk_resources {
 	struct shk_buf details; /* These are the rejected resources with their messages. */
 	size_t n_omitted;       /* So many more are rejected than those two lists hold. */
 	struct shk_buf deleted;
+	struct shk_map deleted_names; /* This has all of them, whereas the list is cut. */
+	struct shk_arena deleted_arena;
 	char failure[512]; /* why the last plan was refused, or "" */
 };
 
@@ -315,6 +317,33 @@ static size_t find_deleted(const struct shk_edition *edition, struct round *roun
 	return n;
 }
 
+/* The caller holds the lock. */
+static void keep_deleted(struct shk_resources *resources, const char **names, size_t n)
+{
+	struct shk_arena *arena = &resources->deleted_arena;
+
+	print_list(names, n, &resources->deleted);
+	shk_arena_reset(arena);
+	shk_map_init(&resources->deleted_names, arena, n);
+	for (size_t i = 0; i < n; i++)
+		(void)shk_map_add(&resources->deleted_names, shk_arena_strdup(arena, names[i]), 0);
+}
+
+static uint64_t hash_warnings(struct shk_resources *resources)
+{
+	struct shk_buf text = {0};
+	struct shk_json json;
+	uint64_t hash;
+
+	shk_json_begin(&json, &text);
+	shk_json_object(&json, NULL);
+	shk_resources_warnings(resources, &json);
+	shk_json_object_end(&json);
+	hash = shk_str_hash(text.data);
+	shk_buf_fini(&text);
+	return hash;
+}
+
 static void publish_warnings(struct shk_resources *resources, const struct shk_edition *edition,
 			     struct round *round)
 {
@@ -349,7 +378,7 @@ static void publish_warnings(struct shk_resources *resources, const struct shk_e
 	print_list(rejected, n_rejected, &resources->rejected);
 	print_details(details, n_rejected, &resources->details);
 	resources->n_omitted = n_rejected > MOST_REJECTED ? n_rejected - MOST_REJECTED : 0;
-	print_list(deleted, n_deleted, &resources->deleted);
+	keep_deleted(resources, deleted, n_deleted);
 	print_list(unreadable, n_unreadable, &resources->unreadable);
 	shk_unlock(&resources->lock);
 }
@@ -358,6 +387,7 @@ static void run_round(struct shk_resources *resources, const struct shk_edition 
 {
 	struct round round = {.is_complete = false};
 	struct shk_resources_input plan;
+	uint64_t warnings_before = hash_warnings(resources);
 	bool is_in_force = true;
 
 	shk_arena_init(&round.arena, 0);
@@ -370,6 +400,9 @@ static void run_round(struct shk_resources *resources, const struct shk_edition 
 	else
 		resources->last_failure[0] = '\0';
 	publish_warnings(resources, edition, &round);
+	/* A rejected resource changes no document, so the state thread has no news of it. */
+	if (hash_warnings(resources) != warnings_before)
+		shk_news_tell(resources->options.news, SHK_TOPIC_TENANTS);
 	if (resources->last_failure[0] && edition->view.not_ready)
 		start_without(resources, &plan);
 	if (is_in_force)
@@ -431,7 +464,7 @@ struct shk_resources *shk_resources_new(const struct shk_resources_options *opti
 	print_list(NULL, 0, &resources->unreadable);
 	print_list(NULL, 0, &resources->rejected);
 	print_list(NULL, 0, &resources->details);
-	print_list(NULL, 0, &resources->deleted);
+	keep_deleted(resources, NULL, 0);
 	resources->patrol = shk_patrol_new("resources", options->news, PAUSE_MS, look, resources);
 	return resources;
 }
@@ -447,8 +480,21 @@ void shk_resources_free(struct shk_resources *resources)
 	shk_buf_fini(&resources->rejected);
 	shk_buf_fini(&resources->details);
 	shk_buf_fini(&resources->deleted);
+	shk_arena_fini(&resources->deleted_arena);
 	(void)pthread_mutex_destroy(&resources->lock);
 	free(resources);
+}
+
+bool shk_resources_is_deleted(struct shk_resources *resources, const char *tenant)
+{
+	bool is_deleted;
+
+	if (!resources)
+		return false;
+	shk_lock(&resources->lock);
+	is_deleted = shk_map_find(&resources->deleted_names, tenant, NULL);
+	shk_unlock(&resources->lock);
+	return is_deleted;
 }
 
 void shk_resources_warnings(struct shk_resources *resources, struct shk_json *json)

@@ -22,5 +22,8 @@ void shk_resources_free(struct shk_resources *resources); /* accepts NULL */
 /* Adds the warnings about custom resources to an open object, unless
  * resources is NULL. Any thread. */
 void shk_resources_warnings(struct shk_resources *resources, struct shk_json *json);
+/* Returns whether the tenant outlives its resource. Any thread may ask, and resources may be NULL.
+ */
+bool shk_resources_is_deleted(struct shk_resources *resources, const char *tenant);
 
 #endif

@@ -82,6 +82,7 @@ static struct shk_tenant_facts facts_of(const struct scene *scene, const char *t
 	    .pending_pods = count_pending(scene, tenant),
 	    .is_blocked = shk_map_find(&scene->blocked, tenant, NULL),
 	    .is_owned = shk_service_is_tenant_owned(scene->edition, tenant),
+	    .is_deleted = shk_service_is_tenant_deleted(scene->x->service, tenant),
 	};
 }
 

@@ -584,6 +584,8 @@ static void put_tenant_status(struct shk_quota_totals *totals, const struct shk_
 	put_budget(view, totals->moment, tenant, json);
 	if (facts.is_owned)
 		shk_json_bool(json, "ownedByResource", true);
+	if (facts.is_deleted)
+		shk_json_bool(json, "deleted", true);
 }
 
 void shk_report_tenant(struct shk_quota_totals *totals, const struct shk_tenant *tenant,

@@ -32,6 +32,7 @@ struct shk_tenant_facts {
 	int64_t pending_pods;
 	bool is_blocked; /* One of its Pending pods is within its guarantee, and lacks room. */
 	bool is_owned;   /* A custom resource owns it. */
+	bool is_deleted; /* That resource is gone. */
 };
 
 /* metadata, spec, status (namespaces, unguarded, used, borrowed, lent, overCeiling, deliverable,
