@@ -126,13 +126,20 @@ def test_by_a_link_that_works_once(window, daemon):
     expect(other.get_by_role("alert")).to_have_text("This link has expired or was already used.")
 
 
+def test_a_link_signs_in_a_tab_that_shows_the_form(window, daemon):
+    page = window(daemon, forgive=REFUSED)
+    expect(page.get_by_label("Or paste a token")).to_be_visible()
+    page.goto(f"{daemon.admin.url}/ui/#{link(daemon)}")
+    expect(page.get_by_role("banner")).to_contain_text("mia")
+    assert page.url.endswith("/ui/#now")
+
+
 def test_a_link_takes_nobodys_place_unasked(window, daemon):
     """It may be anybody's: the question is answered with no."""
     page = window(daemon, "cards", forgive=f"{REFUSED}|Sign in with this link instead")
     sign_in(page, "root")
     expect(page.get_by_role("banner")).to_contain_text("root")
     page.goto(f"{daemon.admin.url}/ui/#{link(daemon)}")
-    page.reload()
     expect(page).to_have_url(re.compile("#now$"))
     expect(page.get_by_role("banner")).to_contain_text("root")
 
