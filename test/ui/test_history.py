@@ -133,3 +133,39 @@ def test_a_bill_says_what_it_lacks(window, university, month, rows):
     for text in ("the ledger began on", "Not recorded:", "too low or too high", "the cost omits 80 GPU hours of B200"):
         expect(page.get_by_role("main")).to_contain_text(text)
     page.unroute("**/usage?*by=model")
+
+
+@pytest.mark.parametrize("lacks, words", [
+    ({}, ""),
+    ({"ledgerBegan": "2020-01-02T00:00:00Z"}, "Incomplete period: the ledger began on 2 Jan 2020, 00:00 UTC, and has no earlier usage."),
+    ({"gaps": [{"from": "2020-01-02T00:00:00Z", "to": "2020-01-03T00:00:00Z"}]}, "Not recorded: 2 Jan 2020, 00:00 UTC to 3 Jan 2020, 00:00 UTC."),
+    ({"unpricedModels": ["B200"], "unpricedGpuHours": "80", "unrecorded": ["workload"]},
+     "No price: the cost omits 80 GPU hours of B200. Older records of this period lack: workload.")],
+    ids=["nothing", "beginning", "gap", "price"])
+def test_the_file_says_what_the_bill_lacks(window, university, month, lacks, words):
+    report = university.admin.get(f"{harness.API}{month[1]}&by=model").json()
+    report.update({"ledgerBegan": None, "gaps": [], "unpricedModels": [], "unpricedGpuHours": "0", "unrecorded": [], **lacks})
+    page = window(university, f"history?of={month[0]}")
+    page.route("**/usage?*by=model", lambda route: route.fulfill(json=report))
+    page.get_by_role("combobox", name="by", exact=True).select_option("model")
+    settle(page)
+    rows = downloaded(page)
+    assert list(rows[0])[-2:] == ["examplePrices", "warnings"]
+    assert {(row["warnings"], row["to"]) for row in rows} == {(words, report["to"])}
+
+
+def test_the_file_ends_when_its_figures_do(university, later):
+    now = datetime.datetime.now(datetime.UTC).replace(microsecond=0)
+    later.page.clock.set_fixed_time(now)
+    rows = downloaded(later.show(university.admin.url, "history?of=week"))
+    assert {datetime.datetime.fromisoformat(row["to"]) for row in rows} == {now}
+
+
+def test_a_fraction_of_a_gpu_keeps_its_digits(window, university, month):
+    report = university.admin.get(f"{harness.API}{month[1]}&by=tenant,class,day").json()
+    report.update(ledgerBegan=None, items=[{**report["items"][0], "class": "borrowed", "day": f"{month[0]}-05", "gpuEquivalentHours": "18"}])
+    page = window(university, "history")
+    page.route("**/usage?*", lambda route: route.fulfill(json=report))
+    page.get_by_role("combobox", name="of", exact=True).select_option(month[0])
+    expect(page.locator(".column").nth(4)).to_have_attribute("title", re.compile(": 0.75 GPUs, 0.75 of them borrowed$"))
+    expect(page.get_by_role("img", name="up to 0.75 GPUs")).to_have_count(2)

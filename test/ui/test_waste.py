@@ -44,6 +44,19 @@ def test_only_simulated_exporters_are_labelled(world, window, measured):
     expect(window(measured, "cards").get_by_role("main")).not_to_contain_text("simulated", ignore_case=True)
 
 
+def test_waste_follows_the_exporters(world, window):
+    world.running("lab", "cards-a", {GPU: 1})
+    with Exporter({"cards-a": rows(0, "lab", DEV_GPU_UTIL=0)}) as exporter:
+        daemon = world.start(args=exporter.flags(), policy="apiVersion: shikiri.dev/v1\nkind: Policy\nspec: {idle: {after: 0s}}")
+        eventually(lambda: any("Stop" in item["action"] for item in told(daemon, "/waste")), "advice")
+        expect(window(daemon, "waste").get_by_role("main")).not_to_contain_text("Not measured now")
+        exporter.pages["cards-a"] = 500
+        eventually(lambda: told(daemon, "/utilization")[0]["state"] == "unknown", "a failed scrape")
+        main = window(daemon, "waste").get_by_role("main")
+        expect(main).to_contain_text("Not measured now: the activity of 1 running pod.")
+        expect(main).not_to_contain_text("Stop")
+
+
 def test_each_waste_item_has_an_action(window, measured):
     page = window(measured, "waste")
     actions = {row[0]: row[-1] for row in sight.table(page, "Waste items")}
