@@ -35,7 +35,13 @@ def lacks(page: Page, selector: str, pattern: str) -> None:
     expect(page.locator(selector, has_text=re.compile(pattern))).to_have_count(0)
 
 
-ACTIONS: dict[str, Callable[..., None]] = {"signIn": sign_in, "go": go, "sees": sees, "lacks": lacks}
+def loses_access(page: Page) -> None:
+    """shikirid remembers a permission for a minute, and the page asks once a minute."""
+    expect(page.get_by_role("heading", name="You have no access yet")).to_be_visible(timeout=240_000)
+
+
+ACTIONS: dict[str, Callable[..., None]] = {"signIn": sign_in, "go": go, "sees": sees, "lacks": lacks, "losesAccess": loses_access}
+REFUSALS = {"signIn": "status of 401", "losesAccess": "status of 403"}
 
 
 def act(window: browsers.Window, action: str, args: list[str]) -> str:
@@ -43,8 +49,7 @@ def act(window: browsers.Window, action: str, args: list[str]) -> str:
         ACTIONS[action](window.page, *args)
     except (AssertionError, Error) as error:
         return f"{error}\nThe page shows:\n{window.page.locator('body').inner_text()}"
-    # A page that is not signed in yet gets 401.
-    faults = [fault for fault in window.faults if action != "signIn" or "status of 401" not in fault]
+    faults = [fault for fault in window.faults if action not in REFUSALS or REFUSALS[action] not in fault]
     window.faults.clear()
     return "\n".join(faults)
 

@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"os"
 	"os/exec"
+	"strings"
 	"testing"
 	"time"
 
@@ -87,6 +88,12 @@ func TestDashboard(t *testing.T) {
 	admin("signIn", b.Daemon.Token)
 	admin("sees", "main a", "^"+other.Name+"$")
 
+	// Another member's RoleBinding is withdrawn. That takes effect slowly, so the test checks it last.
+	leaver := chromium.as("leaver")
+	leaver("signIn", b.Person(borrower.Name, "leaver", "makes-pods"))
+	leaver("sees", "main a", "^borrower$")
+	b.Must(b.Admin.Delete("/apis/rbac.authorization.k8s.io/v1/namespaces/borrower/rolebindings/system:serviceaccount:borrower:leaver.makes-pods"))
+
 	// Reclaim evicts one of two borrowers, which then uses its grace period.
 	var jobs []*kube.Pod
 	for _, name := range []string{"job-a", "job-b"} {
@@ -128,4 +135,67 @@ func TestDashboard(t *testing.T) {
 	admin("lacks", ".problems li", orphaned)
 	member("sees", "tbody tr", "later")
 	member("lacks", "body", other.Name)
+
+	resubmitJob(b, member)
+	editAndDeleteTenant(b, member, admin)
+	leaver("losesAccess")
+	leaver("lacks", "main a", "^borrower$")
+}
+
+// A Job is evicted and deleted, and a smaller one takes its name.
+func resubmitJob(b *bed.Bed, member func(string, ...string)) {
+	const jobs = "/apis/batch/v1/namespaces/borrower/jobs"
+	b.Must(b.StartControllers("job-controller"))
+	defer b.StopControllers()
+	submit := func(gpus int) {
+		createFromYAML(b, jobs, `metadata: {name: train}
+spec:
+  backoffLimit: 0
+  template:
+    spec:
+      schedulerName: %s
+      restartPolicy: Never
+      containers: [{name: main, image: train, resources: {limits: {%s: %d}}}]`, bed.SchedulerName, gpu.Card, gpus)
+	}
+	member("go", "workloads")
+	submit(4)
+	member("sees", "tbody tr", "train.*Running")
+	for _, pod := range b.Pods() {
+		if strings.HasPrefix(pod.Metadata.Name, "train-") {
+			b.Must(b.Admin.Create("/api/v1/namespaces/borrower/pods/"+pod.Metadata.Name+"/eviction",
+				map[string]any{"apiVersion": "policy/v1", "kind": "Eviction", "metadata": map[string]any{"name": pod.Metadata.Name}}, nil))
+		}
+	}
+	// The cells are the state, kind, tenant, pods and GPUs.
+	member("sees", "tbody tr", "trainEvictedJobborrower14")
+	deleteJobs(b, jobs)
+	submit(2)
+	member("sees", "tbody tr", "trainRunning.*Jobborrower12")
+	member("lacks", "tbody tr", "train.*(Evicted|all runs)")
+	deleteJobs(b, jobs)
+}
+
+// The page polls once a minute, so only an event can show both the problem and its end in less.
+func editAndDeleteTenant(b *bed.Bed, member, admin func(string, ...string)) {
+	const tenant = "/apis/shikiri.dev/v1/tenants/borrower"
+	const rejected = "Tenant/borrower is not in effect"
+	claim := func(namespaces ...string) {
+		b.Must(b.Admin.Merge(tenant, map[string]any{"spec": map[string]any{"namespaces": namespaces}}))
+	}
+	claim(borrower.Name, "canary")
+	admin("sees", ".problems li", rejected)
+	shown := time.Now()
+	claim(borrower.Name)
+	admin("lacks", ".problems li", rejected)
+	if took := time.Since(shown); took > 45*time.Second {
+		b.T.Errorf("the problem stayed for %v after the edit was undone", took)
+	}
+
+	b.Running(b.Pod(borrower.Name, "stays", gpu.Card, 1))
+	member("go", "tenants/borrower")
+	member("sees", "main code", "^kubectl edit")
+	b.Must(b.Admin.Delete(tenant))
+	admin("sees", ".problems li", "^borrower was deleted")
+	member("sees", ".subtitle .badge", "^deleted$")
+	member("lacks", "main", "suspended|kubectl edit")
 }
