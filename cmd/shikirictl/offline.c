@@ -524,8 +524,10 @@ enum cli_exit cli_offline_dry_run(struct cli *cli, const struct shk_buf *manifes
 
 	const struct shk_plan_cluster cluster = plan_cluster(&world.cluster, world.arena);
 
-	if (shk_dry_run_decode_for(&cluster, text_of(manifests), true, cli_value(cli, "namespace"),
-				   world.arena, &request, &err) != SHK_OK)
+	if (shk_dry_run_decode_for(
+		&cluster,
+		(struct shk_dry_run_input){text_of(manifests), true, cli_value(cli, "namespace")},
+		world.arena, &request, &err) != SHK_OK)
 		return cli_fail(&err);
 	if (request.rules.policy)
 		world.policy = *request.rules.policy;

@@ -118,10 +118,10 @@ static struct progress begin(struct planner *planner, const struct shk_rollout *
 	};
 
 	for (size_t i = 0; i < update->old.n; i++) {
-		const struct shk_pod *pod = update->old.items[i];
+		const struct shk_pod *old = update->old.items[i];
 
-		progress.old[i] = (struct shk_draft_change){.pod = pod, .node = pod->node_name};
-		progress.grows |= !takes_place_of(planner->start, admitted, pod);
+		progress.old[i] = (struct shk_draft_change){.pod = old, .node = old->node_name};
+		progress.grows |= !takes_place_of(planner->start, admitted, old);
 	}
 	return progress;
 }

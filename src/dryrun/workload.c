@@ -185,28 +185,27 @@ enum shk_status shk_dry_run_check_body(const struct shk_buf *body, struct shk_er
 	return SHK_OK;
 }
 
-enum shk_status shk_dry_run_decode_for(const struct shk_plan_cluster *cluster, struct shk_sv text,
-				       bool yaml_allowed, const char *default_namespace,
-				       struct shk_arena *arena,
+enum shk_status shk_dry_run_decode_for(const struct shk_plan_cluster *cluster,
+				       struct shk_dry_run_input input, struct shk_arena *arena,
 				       struct shk_dry_run_request *ret_request,
 				       struct shk_error *err)
 {
 	struct spot root = spot_root(arena, err);
 	struct shk_dry_run_request request = {
 	    .order = {.cluster = *cluster, .options = {.max_nodes = DEFAULT_MAX_NODES}}};
-	const char *namespace_ = default_namespace ? default_namespace : "default";
+	const char *namespace_ = input.default_namespace ? input.default_namespace : "default";
 	struct expansion expansion;
 	json_t *documents;
 
 	if (!shk_name_is_label(shk_sv(namespace_)))
 		return shk_error_set(err, SHK_E_INPUT, "the namespace is not a DNS label");
 
-	enum shk_status status = parse(text, yaml_allowed, &documents, err);
+	enum shk_status status = parse(input.text, input.yaml_allowed, &documents, err);
 
 	if (status)
 		return status;
 	expansion_init(&expansion, cluster, namespace_, arena);
-	status = read_documents(&root, text, documents, &expansion, &request);
+	status = read_documents(&root, input.text, documents, &expansion, &request);
 	expansion_finish(&expansion, &request);
 	json_decref(documents);
 	if (!status)
@@ -218,6 +217,8 @@ enum shk_status shk_dry_run_decode(struct shk_sv text, bool yaml_allowed,
 				   const char *default_namespace, struct shk_arena *arena,
 				   struct shk_dry_run_request *ret_request, struct shk_error *err)
 {
-	return shk_dry_run_decode_for(&(struct shk_plan_cluster){.n_pods = 0}, text, yaml_allowed,
-				      default_namespace, arena, ret_request, err);
+	return shk_dry_run_decode_for(
+	    &(struct shk_plan_cluster){.n_pods = 0},
+	    (struct shk_dry_run_input){text, yaml_allowed, default_namespace}, arena, ret_request,
+	    err);
 }

@@ -47,8 +47,9 @@ static enum shk_status calculate(struct shk_service *service, struct run *run,
 	struct shk_dry_run_request request = {.n_hypothetical = 0};
 	struct shk_plan plan;
 
-	if (shk_dry_run_decode_for(&cluster, run->body, run->is_yaml, run->namespace_, &run->arena,
-				   &request, err) != SHK_OK ||
+	if (shk_dry_run_decode_for(
+		&cluster, (struct shk_dry_run_input){run->body, run->is_yaml, run->namespace_},
+		&run->arena, &request, err) != SHK_OK ||
 	    shk_service_dry_run(service, run->edition, &request, &run->arena, &plan, err) != SHK_OK)
 		return err->status;
 	shk_report_plan(&plan, &basis, &run->answer->body);

@@ -38,12 +38,19 @@ enum shk_status shk_dry_run_decode(struct shk_sv text, bool yaml_allowed,
 				   const char *default_namespace, struct shk_arena *arena,
 				   struct shk_dry_run_request *ret_request,
 				   struct shk_error *err) SHK_MUST_CHECK;
+
+/* These are the first three arguments of shk_dry_run_decode. */
+struct shk_dry_run_input {
+	struct shk_sv text;
+	bool yaml_allowed;
+	const char *default_namespace;
+};
+
 /* Decodes for that cluster, which becomes the order's. As with kubectl apply, a Deployment or
  * StatefulSet with GPUs and without replicas keeps its size. The cluster adds no namespace to those
  * of the pods. */
-enum shk_status shk_dry_run_decode_for(const struct shk_plan_cluster *cluster, struct shk_sv text,
-				       bool yaml_allowed, const char *default_namespace,
-				       struct shk_arena *arena,
+enum shk_status shk_dry_run_decode_for(const struct shk_plan_cluster *cluster,
+				       struct shk_dry_run_input input, struct shk_arena *arena,
 				       struct shk_dry_run_request *ret_request,
 				       struct shk_error *err) SHK_MUST_CHECK;
 

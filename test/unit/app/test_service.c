@@ -280,9 +280,10 @@ static void dry_run_plans_and_leaves_nothing(void **state)
 	struct shk_plan plan;
 	struct shk_error err;
 
-	assert_int_equal(shk_dry_run_decode_for(&cluster, shk_sv(text), false, NULL, &rig->arena,
-						&request, &err),
-			 SHK_OK);
+	assert_int_equal(
+	    shk_dry_run_decode_for(&cluster, (struct shk_dry_run_input){shk_sv(text), false, NULL},
+				   &rig->arena, &request, &err),
+	    SHK_OK);
 	assert_int_equal(
 	    shk_service_dry_run(rig->service, edition, &request, &rig->arena, &plan, &err), SHK_OK);
 	assert_int_equal(plan.outcome, SHK_OUTCOME_FITS);
