@@ -128,9 +128,9 @@ static bool sets_visible_devices(const json_t *container)
 
 		if (!shk_str_equals(member_text(variable, "name"), "NVIDIA_VISIBLE_DEVICES"))
 			continue;
-		if (!value)
-			return json_object_get(variable, "valueFrom") != NULL;
-		return *value && strcmp(value, "none") != 0 && strcmp(value, "void") != 0;
+		if (json_is_object(json_object_get(variable, "valueFrom")) ||
+		    (value && *value && strcmp(value, "none") != 0 && strcmp(value, "void") != 0))
+			return true;
 	}
 	return false;
 }

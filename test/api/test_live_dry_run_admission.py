@@ -91,6 +91,16 @@ def test_in_doubt_a_cause_is_a_warning(daemon: live.Live) -> None:
     assert judge(daemon, unknown) == ([], ["NVIDIA_VISIBLE_DEVICES"])
 
 
+def test_each_entry_of_the_variable_is_judged(daemon: live.Live) -> None:
+    source = {"fieldRef": {"fieldPath": "metadata.name"}}
+    cases: list[tuple[list[Json], bool]] = [
+        ([{"value": "void"}, {"value": "all"}], True), ([{}, {"value": "0"}], True), ([{"value": "", "valueFrom": source}], True),
+        ([{"value": "void"}, {"value": "none"}], False), ([{"valueFrom": None}], False)]
+    for entries, is_rejected in cases:
+        container = VARIABLE | {"env": [{"name": "NVIDIA_VISIBLE_DEVICES", **entry} for entry in entries]}
+        assert judge(daemon, pod(initContainers=[container])) == (["NVIDIA_VISIBLE_DEVICES"] if is_rejected else [], []), entries
+
+
 def test_an_invalid_pod_keeps_its_fault(daemon: live.Live) -> None:
     assert "not a valid quantity" in plan(daemon, shapes.pod("p", {"cpu": "x"}, nodeName="cards-a"))["pods"][0]["detail"]
 
