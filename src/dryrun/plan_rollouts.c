@@ -43,7 +43,10 @@ static bool place(struct progress *progress, const struct shk_pod *pod)
 		    shk_running_groups_new(planner->draft.pods, planner->arena);
 	shk_planner_plan_pod(planner, pod, &row);
 	progress->update->evicts = has_evicted(&planner->draft, before);
-	return !progress->update->evicts && planner->draft.n_changes > before;
+	/* A victim may be an old pod, which stop_old would remove a second time. */
+	if (progress->update->evicts)
+		shk_draft_undo(&planner->draft, before);
+	return planner->draft.n_changes > before;
 }
 
 /* Places new pods until there are n, or until one evicts or does not fit. */
