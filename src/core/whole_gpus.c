@@ -45,6 +45,17 @@ unsigned shk_pool_parts(const struct shk_pool *pool)
 	       (pool->weight.replicas > 1 ? SHK_PARTS_REPLICAS : 0U);
 }
 
+bool shk_view_has_whole_gpus(const struct shk_view *view)
+{
+	for (size_t i = 0; i < view->n_nodes; i++) {
+		const struct shk_pool *pool = shk_node_pool(view->nodes[i]->base, SHK_RESOURCE_GPU);
+
+		if (pool && pool->kind == SHK_POOL_CARD)
+			return true;
+	}
+	return false;
+}
+
 /* A group's pod gets a replica only with accept-shared, which already asks for less than a GPU. */
 static unsigned find_unsuitable_parts(const struct shk_claim *claim)
 {

@@ -87,24 +87,14 @@ static bool has_wrong_gpus(enum shk_reason reason)
 	       (row->stage == SHK_AT_DEVICES && row->outcome == SHK_OUTCOME_REJECTED);
 }
 
-static bool has_whole_gpus(const struct shk_view *view)
-{
-	for (size_t i = 0; i < view->n_nodes; i++) {
-		const struct shk_pool *pool = shk_node_pool(view->nodes[i]->base, SHK_RESOURCE_GPU);
-
-		if (pool && pool->kind == SHK_POOL_CARD)
-			return true;
-	}
-	return false;
-}
-
 /* Beside whole GPUs, this advice would send training jobs to time slices. */
 static const char *offer_replicas(const struct planner *planner, const struct shk_claim *claim,
 				  const struct shk_node_base *base,
 				  const struct shk_verdict *verdict)
 {
 	if (verdict->reason != SHK_REASON_SHARED_DISGUISED ||
-	    !shk_node_lacks_whole_gpus(base, claim) || has_whole_gpus(&planner->draft.view))
+	    !shk_node_lacks_whole_gpus(base, claim) ||
+	    shk_view_has_whole_gpus(&planner->draft.view))
 		return "";
 
 	const struct shk_pair label = shk_gpu_selector(base);

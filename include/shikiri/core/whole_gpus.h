@@ -11,6 +11,8 @@
 enum shk_parts { SHK_PARTS_SLICES = 1, SHK_PARTS_REPLICAS = 2 };
 
 unsigned shk_pool_parts(const struct shk_pool *pool);
+/* Returns whether any node's nvidia.com/gpu are whole GPUs, be they free or not. */
+bool shk_view_has_whole_gpus(const struct shk_view *view);
 /* Returns whether the pod needs several GPUs, but would get parts that it does not select. The
  * answer depends on no other node, so it lasts while nodes come and go. */
 bool shk_node_lacks_whole_gpus(const struct shk_node_base *base, const struct shk_claim *claim);
