@@ -150,6 +150,9 @@ static struct shk_ended_workload add_pod(const struct shk_ended_workload *before
 	}
 	if (weight_of(pod) > weight_of(&sum.pod))
 		sum.pod = *pod;
+	/* A job has completed with its last pod, and not with its first. */
+	if (pod->reason == sum.pod.reason && pod->ended_s > sum.pod.ended_s)
+		sum.pod.ended_s = pod->ended_s;
 	sum.has_all_runs |= before && !shk_workloads_are_same(sum.id, pod->workload_id);
 	if (pod->workload_id.hash != 0)
 		sum.id = pod->workload_id;

@@ -132,6 +132,21 @@ def test_a_workload_with_several_controllers_keeps_its_history(world, row, parts
     assert figures(daemon, row)[2::2] == (2, True)
 
 
+def wait_past(time):
+    eventually(lambda: f"{datetime.datetime.now(datetime.UTC):%Y-%m-%dT%H:%M:%SZ}" > time, "the next second")
+
+
+def test_a_job_completes_with_its_last_pod(world):
+    daemon = world.start()
+    first, last = (start(world, daemon, name, "same") for name in ("a", "b"))
+    completed(world, daemon, first)
+    earlier = workloads(daemon)["Job/train"]["endReasonTime"]
+    wait_past(earlier)
+    completed(world, daemon, last)
+    row = workloads(daemon)["Job/train"]
+    assert earlier < row["endReasonTime"] == row["ended"]
+
+
 def test_an_eviction_has_its_own_time(world):
     daemon = world.start()
     victim, other = (start(world, daemon, name, "same") for name in ("a", "b"))
@@ -139,7 +154,7 @@ def test_an_eviction_has_its_own_time(world):
     assert workloads(daemon)["Job/train"]["endReasonTime"] is None
     evicted(daemon, victim)
     (eviction,) = get(daemon, "/evictions")["items"]
-    eventually(lambda: f"{datetime.datetime.now(datetime.UTC):%Y-%m-%dT%H:%M:%SZ}" > eviction["ended"], "the next second")
+    wait_past(eviction["ended"])
     world.api.delete_pod("b", NS)
     daemon.wait_state(other, "")
     row = workloads(daemon)["Job/train"]
