@@ -114,6 +114,7 @@ def test_namesakes_that_run_together_are_marked(world):
     assert not figures(daemon)[-1]
     start(world, daemon, "c", "new")
     assert figures(daemon) == ("Running", "EvictedByAdmin", 1, "2", True)
+    assert ALL_RUNS in cli(daemon, "get", "workloads", "-o", "csv").out
 
 
 @pytest.mark.parametrize("row, parts", [

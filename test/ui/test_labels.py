@@ -251,3 +251,12 @@ def test_an_eviction_has_its_own_age_and_a_shared_row_says_so(serve, window):
         {**row, "endReasonTime": "2020-01-01T00:00:00Z"}, {**row, "name": "q", "allRuns": True}]})
     expect(page.locator("tbody time").first).to_have_attribute("datetime", "2020-01-01T00:00:00Z")
     assert ["covers all runs of this name" in cells[-1] for cells in sight.table(page, "Workloads")] == [False, True]
+
+
+def test_namesakes_that_run_together_say_so(world, window):
+    """A Job that is deleted with --cascade=orphan leaves its pods running."""
+    daemon = world.start()
+    for name, uid in (("a", "old"), ("b", "new")):
+        jobs.start(world, daemon, name, uid)
+    (row,) = sight.table(window(daemon, "workloads?find=Job"), "Workloads")
+    assert row[-1] == "This row covers all runs of this name"
