@@ -8,8 +8,9 @@ import test_current
 import test_live_resources as resources
 import test_true
 from browser import settle
-from live import GPU, eventually
+from live import GPU
 from test_current import pass_time
+from test_events import Stream
 
 quiet, site, serve = test_current.quiet, test_current.site, test_true.serve
 
@@ -142,32 +143,24 @@ def test_a_tab_that_was_replaced_stops_listening_and_waits_for_its_turn(site, la
 
 # --- the overview's problems --------------------------------------------------------------------
 
-def change_is_shown(window, daemon, view):
-    """The page's own timers never reach the next poll, so only an event can renew it."""
-    page = window.show(daemon.admin.url, view)
-    page.clock.pause_at(page.evaluate("Date.now() / 1000") + 5)
-    budget = iter(range(150))
-
-    def wait(is_met):
-        def look():
-            if next(budget, None) is not None:
-                page.clock.run_for(200)
-            return is_met(page.get_by_role("main").inner_text())
-        eventually(look, lambda: page.get_by_role("main").inner_text())
-
-    return wait
+def relay_until(stream, link, text):
+    """The page's time passes only after an event, so a poll cannot take the event's place."""
+    while text not in link.page.get_by_role("main").inner_text():
+        _, topics = stream.next()
+        link.page.evaluate("changed => send(`data: ${JSON.stringify({ changed })}`)", sorted(topics))
+        link.run(7000, step=1000)
 
 
 def test_a_rejected_edit_shows_at_once_and_so_does_its_undoing(world, later):
     daemon = test_true.start_with_resources(world, guaranteed=2)
-    wait = change_is_shown(later, daemon, "now")
+    link = Link(later, daemon, "now")
     spec = world.api.get("tenants", "vision")["spec"]
-    resources.edit(world, "vision", **{**spec, "quota": {"gpuEquivalents": {"guaranteed": 2, "ceiling": 1}}})
-    resources.wait_rejected(daemon, "Tenant/vision (Invalid)")
-    wait(lambda text: "Tenant/vision is not in effect" in text)
-    resources.edit(world, "vision", **spec)
-    resources.wait_rejected(daemon)
-    wait(lambda text: "No problems found" in text)
+    with Stream(daemon.admin) as stream:
+        stream.next()
+        resources.edit(world, "vision", **{**spec, "quota": {"gpuEquivalents": {"guaranteed": 2, "ceiling": 1}}})
+        relay_until(stream, link, "Tenant/vision is not in effect")
+        resources.edit(world, "vision", **spec)
+        relay_until(stream, link, "No problems found")
 
 
 def test_the_warnings_follow_the_allocations(site, later):

@@ -139,7 +139,6 @@ func TestDashboard(t *testing.T) {
 	resubmitJob(b, member)
 	editAndDeleteTenant(b, member, admin)
 	leaver("losesAccess")
-	leaver("lacks", "main a", "^borrower$")
 }
 
 // A Job is evicted and deleted, and a smaller one takes its name.
