@@ -180,30 +180,52 @@ static void await_last_pod(struct progress *progress)
 	    shk_planner_fits(progress->planner, progress->rollout->pods[progress->n_new]);
 }
 
-/* The updates run at the same time, so each sees the pods of the others. Those pods are not in the
- * report, so their nodes are not listed and their caveats are dropped. */
-void shk_planner_try_updates(struct planner *planner, struct update *updates)
+/* --- all updates together -------------------------------------------------------------------- */
+
+/* Each update starts before the next manifest is applied, so a later scale-down comes too late for
+ * its first step. */
+static void start_in_order(struct progress *progress)
 {
-	static void (*const steps[])(struct progress *) = {scale_down,      start_old,
-							   await_first_pod, take_first_step,
-							   take_last_step,  await_last_pod};
+	scale_down(progress);
+	start_old(progress);
+	take_first_step(progress);
+}
+
+typedef void (*step_taker)(struct progress *progress);
+
+/* Every update takes a step before any takes the next. NULL ends the steps. */
+static void try_steps(struct planner *planner, struct update *updates, const step_taker *steps)
+{
 	const struct shk_plan_order *order = planner->order;
 	struct progress *all = SHK_NEW_ARRAY(planner->arena, order->n_workloads, struct progress);
 	size_t before = planner->draft.n_changes;
-	size_t max_nodes = planner->max_nodes;
 	size_t n = 0;
 
 	for (size_t i = 0; i < order->n_workloads; i++) {
 		if (order->workloads[i].rollout.n_pods > 0 && updates[i].n_running > 0)
 			all[n++] = begin(planner, &order->workloads[i].rollout, &updates[i]);
 	}
-	planner->max_nodes = 0;
-	for (size_t step = 0; step < sizeof steps / sizeof steps[0]; step++) {
+	for (; *steps; steps++) {
 		for (size_t i = 0; i < n; i++)
-			steps[step](&all[i]);
+			(*steps)(&all[i]);
 	}
-	planner->max_nodes = max_nodes;
 	shk_draft_undo(&planner->draft, before);
+}
+
+/* The updates run at the same time, so each sees the pods of the others. Those pods are not in the
+ * report, so their nodes are not listed and their caveats are dropped. */
+void shk_planner_try_updates(struct planner *planner, struct update *updates)
+{
+	/* Updates can take turns at the spare room, so none stalls for another's extra pods. */
+	static const step_taker first_pods[] = {scale_down, start_old, await_first_pod, NULL};
+	static const step_taker whole[] = {start_in_order, take_first_step, take_last_step,
+					   await_last_pod, NULL};
+	size_t max_nodes = planner->max_nodes;
+
+	planner->max_nodes = 0;
+	try_steps(planner, updates, first_pods);
+	try_steps(planner, updates, whole);
+	planner->max_nodes = max_nodes;
 	planner->n_caveats = 0;
 	shk_map_init(&planner->caveat_set, planner->arena, 0);
 	(void)shk_planner_examine(planner, 0); /* It says again if a search was cut short. */
