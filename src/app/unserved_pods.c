@@ -1,6 +1,7 @@
 #include "unserved_pods.h"
 
 #include "shikiri/base/sort.h"
+#include "shikiri/core/doors.h"
 #include "shikiri/core/gpu_selector.h"
 #include "shikiri/core/subtenants.h"
 #include "shikiri/core/whole_gpus.h"
@@ -68,7 +69,17 @@ static const char *name_with_selector(const struct shk_pod_object *pod,
 				label.value);
 }
 
-static void put_pods_needing_whole_gpus(const struct shk_edition *edition, struct shk_arena *arena,
+/* In advise mode, it is not decided yet which pods will go through shikiri. */
+static bool stays_outside(const struct shk_service *service, const struct shk_view *view,
+			  const struct shk_pod *pod)
+{
+	return service->config->mode != SHK_MODE_ADVISE &&
+	       shk_namespace_is_exempt(view->tenancy, pod->namespace_) &&
+	       !shk_schedulers_has(service->schedulers, pod->scheduler_name);
+}
+
+static void put_pods_needing_whole_gpus(const struct shk_service *service,
+					const struct shk_edition *edition, struct shk_arena *arena,
 					struct shk_json *json)
 {
 	const struct shk_view *view = &edition->view;
@@ -83,7 +94,8 @@ static void put_pods_needing_whole_gpus(const struct shk_edition *edition, struc
 			    shk_edition_pod(edition, node->residents[k].alloc->uid);
 
 			if (pod && shk_pod_is_placed(&pod->pod) && !pod->pod.deleting &&
-			    refuses_replacement(view, node->base, pod))
+			    refuses_replacement(view, node->base, pod) &&
+			    !stays_outside(service, view, &pod->pod))
 				texts[n++] = name_with_selector(pod, node->base, arena);
 		}
 	}
@@ -94,5 +106,5 @@ void shk_unserved_pods_write(const struct shk_service *service, const struct shk
 			     struct shk_arena *arena, struct shk_json *json)
 {
 	put_pods_without_tenant(service, edition, arena, json);
-	put_pods_needing_whole_gpus(edition, arena, json);
+	put_pods_needing_whole_gpus(service, edition, arena, json);
 }

@@ -79,6 +79,19 @@ def test_running_pods_that_do_not_select_their_slices_or_replicas_are_a_warning(
     assert "may take their GPUs" in warning["fix"]
 
 
+@pytest.mark.parametrize("mode, named", [("enforce", ["through"]), ("advise", ["bypasses", "through"])])
+def test_another_schedulers_pod_in_an_exempt_namespace_keeps_its_slices(world, mode, named):
+    world.api.create(shapes.single("slices", n=28))
+    world.api.change("namespaces", "vision-train", lambda ns: ns["metadata"].update(labels={"shikiri.dev/guarded": "false"}))
+    world.running("bypasses", "slices", {GPU: 2}, schedulerName="volcano")
+    world.running("through", "slices", {GPU: 2})
+    daemon = world.daemon(args=["--mode", mode]).start()
+    pod = world.pod("shows-the-scheduler")
+    world.seen(daemon)
+    daemon.verdicts(pod)
+    expect_listed(daemon, "podsNeedingWholeGpus", [f"vision-train/{name} {ON_SLICES}" for name in named])
+
+
 @pytest.mark.parametrize("node, product", [(shapes.single("parts"), SLICES), (shapes.disguised("parts"), REPLICAS)])
 def test_the_printed_selector_lets_the_replacement_start_and_ends_the_warning(world, node, product):
     world.api.create(node)
