@@ -132,6 +132,13 @@ static int weight_of(const struct shk_ended_pod *pod)
 	return shk_end_reason_is_eviction(pod->reason) + (pod->reason != SHK_END_COMPLETED);
 }
 
+/* A Job replaces a pod while that one is still stopping, so both are in one wave. */
+static bool completes_after(const struct shk_ended_pod *pod, const struct shk_ended_pod *other)
+{
+	return pod->reason == SHK_END_COMPLETED && pod->created_s > other->bound_s &&
+	       pod->ended_s > other->ended_s;
+}
+
 static struct shk_ended_workload add_pod(const struct shk_ended_workload *before,
 					 const struct shk_ended_pod *pod)
 {
@@ -148,7 +155,7 @@ static struct shk_ended_workload add_pod(const struct shk_ended_workload *before
 		sum.wave.bound_s = pod->bound_s;
 		sum.wave.ended_s = pod->ended_s;
 	}
-	if (weight_of(pod) > weight_of(&sum.pod))
+	if (weight_of(pod) > weight_of(&sum.pod) || completes_after(pod, &sum.pod))
 		sum.pod = *pod;
 	/* A job has completed with its last pod, and not with its first. */
 	if (pod->reason == sum.pod.reason && pod->ended_s > sum.pod.ended_s)

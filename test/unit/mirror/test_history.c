@@ -42,6 +42,7 @@ static void end(struct rig *rig, const char *namespace_, const char *name, struc
 					  .tenant = "vision",
 					  .node = "n1",
 					  .parts = 1,
+					  .created_s = THEN + ran.from_s,
 					  .bound_s = THEN + ran.from_s,
 					  .ended_s = THEN + ran.to_s,
 					  .reason = reason};
@@ -73,6 +74,19 @@ static void an_eviction_explains_its_wave_only(void **state)
 	assert_int_equal(only_workload(rig)->parts, 3);
 	assert_int_equal(only_workload(rig)->bound_s, THEN);
 	assert_int_equal(shk_edition_evictions(rig->world.next, "v").n, 1);
+}
+
+static void a_replacement_may_complete_what_its_victim_began(void **state)
+{
+	struct rig *rig = *state;
+
+	end(rig, "v", "victim", (struct shk_period){0, 50}, SHK_END_PREEMPTED);
+	end(rig, "v", "peer", (struct shk_period){0, 55}, SHK_END_COMPLETED);
+	end(rig, "v", "earlier", (struct shk_period){10, 40}, SHK_END_COMPLETED);
+	end(rig, "v", "deleted", (struct shk_period){30, 58}, SHK_END_DELETED);
+	assert_string_equal(only_workload(rig)->pod.name, "victim");
+	end(rig, "v", "replacement", (struct shk_period){30, 60}, SHK_END_COMPLETED);
+	assert_string_equal(only_workload(rig)->pod.name, "replacement");
 }
 
 static void one_namespace_displaces_only_its_own(void **state)
@@ -189,6 +203,8 @@ int main(void)
 					    tear_down),
 	    cmocka_unit_test_setup_teardown(ends_may_come_out_of_order, set_up, tear_down),
 	    cmocka_unit_test_setup_teardown(an_eviction_explains_its_wave_only, set_up, tear_down),
+	    cmocka_unit_test_setup_teardown(a_replacement_may_complete_what_its_victim_began,
+					    set_up, tear_down),
 	    cmocka_unit_test_setup_teardown(one_namespace_displaces_only_its_own, set_up,
 					    tear_down),
 	    cmocka_unit_test_setup_teardown(deleted_namespaces_are_forgotten, set_up, tear_down),
