@@ -284,6 +284,20 @@ static enum cli_exit print_subtenants(struct cli *cli, const char *name,
 	return cli_top_subtenants(cli, name);
 }
 
+/* A deleted tenant is stored as suspended, but has no resource that could resume it. */
+static void print_tenant_state(struct cli *cli, const char *name, const struct shk_value *tenant)
+{
+	if (shk_value_bool(shk_value_path(tenant, "status.deleted"), false)) {
+		line(cli, "Deleted", CLI_BAD "yes: it remains until its pods have ended" CLI_PLAIN);
+		return;
+	}
+	if (shk_value_bool(shk_value_path(tenant, "spec.suspended"), false))
+		line(cli, "Suspended", CLI_BAD "yes: no new GPU pods" CLI_PLAIN);
+	if (shk_value_bool(shk_value_path(tenant, "status.ownedByResource"), false))
+		line(cli, "Owned by",
+		     shk_arena_printf(&cli->arena, "tenants.shikiri.dev/%s", name));
+}
+
 static enum cli_exit describe_tenant(struct cli *cli, const char *name)
 {
 	const struct shk_value *tenant = NULL;
@@ -311,11 +325,7 @@ static enum cli_exit describe_tenant(struct cli *cli, const char *name)
 	line(cli, "Pod isolation", cli_scalar_at(cli, tenant, "spec.podIsolation"));
 	line(cli, "Max priority", cli_scalar_at(cli, tenant, "spec.maxPriority"));
 	line(cli, "Weight", cli_scalar_at(cli, tenant, "spec.weight"));
-	if (shk_value_bool(shk_value_path(tenant, "spec.suspended"), false))
-		line(cli, "Suspended", CLI_BAD "yes: no new GPU pods" CLI_PLAIN);
-	if (shk_value_bool(shk_value_path(tenant, "status.ownedByResource"), false))
-		line(cli, "Owned by",
-		     shk_arena_printf(&cli->arena, "tenants.shikiri.dev/%s", name));
+	print_tenant_state(cli, name, tenant);
 	print_budget(cli, tenant);
 	exit = print_quota(cli, name);
 	if (exit != CLI_OK)

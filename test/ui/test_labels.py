@@ -209,6 +209,8 @@ def test_a_deleted_tenant_is_named_as_deleted(world, window):
     expect(page.locator(".subtitle .badge")).to_have_text(["deleted"])
     expect(page.locator(".limit code")).to_have_count(0)
     assert re.search(r"^vision .* deleted", jobs.cli(daemon, "get", "tenants").out, re.MULTILINE)
+    described = jobs.cli(daemon, "describe", "tenant", "vision").out
+    assert "Deleted" in described and "Suspended" not in described and "Owned by" not in described
     resources.create(world, "vision", **spec, suspended=True)
     expect(page.locator(".subtitle .badge")).to_have_text(["suspended"])
     expect(overview.get_by_text("No problems found.")).to_be_visible()
