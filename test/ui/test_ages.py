@@ -104,6 +104,16 @@ def test_a_list_is_marked_on_return_until_it_is_renewed(site, later, lag, states
     assert link.run(250) == {"Simulation"}
 
 
+def test_waste_is_renewed_on_return_although_no_event_names_it(site, later):
+    link = Link(later, site, "waste")
+    go(link, "workloads")
+    link.run(6000, step=1000)
+    link.page.evaluate("asked.length = 0")
+    go(link, "waste")
+    link.run(500)
+    assert sum("/waste" in url for url in link.page.evaluate("asked")) == 1
+
+
 def test_a_list_is_marked_on_return_to_its_tab(site, later):
     link = Link(later, site, "workloads")
     link.page.evaluate("lag = 3000; for (const _ of ['hidden', 'visible']) document.dispatchEvent(new Event('visibilitychange'))")
