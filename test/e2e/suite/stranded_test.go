@@ -139,6 +139,12 @@ func TestTheChartStrandsNoWorkload(t *testing.T) {
 	r.deploy("install", "--create-namespace", byLabel)
 	r.deploy("upgrade", "--reuse-values")
 	printed := r.refusal("upgrade", "--set=checkValues=false")
+	for _, text := range []string{"init/door uses the scheduler mine", "long-grace/door has a forbidden grace period", "nightly-node/door (a CronJob) sets nodeName"} {
+		expectText(t, printed, text)
+	}
+	if strings.Contains(printed, "default-scheduler/door default") {
+		t.Errorf("admission can set the scheduler's name, so that workload needs no change: %s", printed)
+	}
 	expectNamed(printed)
 	expectText(t, r.helm("status", "shikiri"), "REVISION: 2")
 	if printed := r.refusal("upgrade", "--set=admission.guardAllNamespaces=false"); !strings.Contains(printed, "rejected: sets-all/door. ") ||
