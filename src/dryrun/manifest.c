@@ -87,6 +87,13 @@ static bool is_listed(const char *name, const char *const *names, size_t n)
 	return false;
 }
 
+/* The chart's policies leave out the infrastructure namespaces too. */
+static bool is_exempt(const struct shk_view *view, const char *namespace_)
+{
+	return shk_policy_is_infrastructure(view->policy, namespace_) ||
+	       shk_namespace_is_exempt(view->tenancy, namespace_);
+}
+
 static void check_scheduler(struct warnings *w, const struct shk_manifest *manifest,
 			    const struct shk_view *view, const struct shk_pod *pod,
 			    const char *workload)
@@ -98,7 +105,7 @@ static void check_scheduler(struct warnings *w, const struct shk_manifest *manif
 		: strcmp(name, SHK_SECOND_SCHEDULER) == 0)
 		return;
 	/* Such a namespace may have no tenant, and shikiri would then never place its pods. */
-	if (shk_namespace_is_exempt(view->tenancy, pod->namespace_))
+	if (is_exempt(view, pod->namespace_))
 		warn(w, workload,
 		     shk_arena_printf(w->arena,
 				      "namespace %s is exempt, so the verdict applies only if "
@@ -180,8 +187,7 @@ static void report_breach(struct admission *admission, const struct shk_pod *pod
 					   ? shk_arena_printf(arena, "%s. It also rejects %s",
 							      admission->rejection, text)
 					   : shk_arena_printf(arena, "admission rejects %s", text);
-	else if (!shk_policy_is_infrastructure(view->policy, pod->namespace_) &&
-		 !shk_namespace_is_exempt(view->tenancy, pod->namespace_))
+	else if (!is_exempt(view, pod->namespace_))
 		warn(admission->w, origin->workload,
 		     shk_arena_printf(arena, "in a guarded namespace, admission rejects %s", text));
 }

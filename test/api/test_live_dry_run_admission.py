@@ -117,4 +117,5 @@ def test_an_exempt_namespace_gets_no_advice(daemon: live.Live) -> None:
     for scheduler in ("default-scheduler", "volcano"):
         caveats = str(plan(daemon, pod(ns="nlp", schedulerName=scheduler))["caveats"])
         assert "namespace nlp is exempt" in caveats and "schedulerName" not in caveats
+    assert "namespace kube-system is exempt" in str(plan(daemon, pod(ns="kube-system", schedulerName="volcano"))["caveats"])
     assert "exempt" not in str(plan(daemon, pod(ns="nlp", schedulerName="shikiri"))["caveats"])
