@@ -28,6 +28,8 @@ def test_the_demo_and_its_next_steps_warn_of_no_document(shell, tmp_path, flag):
             warnings = admin.get(harness.API + "/warnings").json()
             if flag == "--large":
                 del warnings["guaranteesBlocked"]  # This one is about where the invented pods run.
+            if flag == "--keep":
+                assert warnings.pop("podsWithoutTenant") == ["sandbox/gpu-burn"]  # The demo shows its refusal.
             # These two are about the daemon's settings: the demos evict nothing, and set no prices.
             assert {key for key, value in warnings.items() if value} <= {"waitingLenders", "examplePrices"}, json.dumps(warnings)
     finally:

@@ -56,4 +56,9 @@ def test_every_command_has_examples_with_valid_flags():
         examples = re.findall(r"^  shikirictl ([^>\n]+)", text, re.M)
         assert examples and "(null)" not in text, verb
         for example in examples:
-            assert said(CTL, *shlex.split(example), "--help") == text
+            words = shlex.split(example)
+            form = [word for word in words[1:2] if not word.startswith("-")]
+            shown = said(CTL, *words, "--help")
+            assert shown == said(CTL, "help", verb, *form)
+            assert all(f" {word}" in shown.partition("\nExamples:")[2].partition("\n\n")[2]
+                       for word in words if re.fullmatch("--?[a-z][a-z-]*", word)), example
