@@ -123,8 +123,9 @@ def test_each_node_says_why_not(window, example):
     give(page, BIG)
     (pod,) = dry_run(example, BIG)["pods"]
     assert len(pod["nodes"]) == 11
+    section = page.locator("section", has=page.get_by_role("heading", name="Rejected nodes")).last
     for node in pod["nodes"]:
-        item = page.get_by_role("listitem").filter(has_text=node["detail"])
+        item = section.get_by_role("listitem").filter(has_text=node["detail"])
         expect(item.filter(has_text=node["name"])).to_be_visible()
 
 
