@@ -81,7 +81,7 @@ static enum cli_exit find_uid(struct cli *cli, const char *namespace_, const cha
 			uid = shk_value_string_at(item, "uid");
 	}
 	/* With -n shikiri-system, a word that names no pod there is a uid. */
-	if (!uid && name == cli->words[0] && !cli_is_scope(namespace_))
+	if (!uid && !strchr(cli->words[0], '/') && !cli_is_scope(namespace_))
 		uid = name;
 	if (!uid) {
 		cli_say("error: %s/%s holds no GPU", namespace_, name);
