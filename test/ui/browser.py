@@ -54,6 +54,17 @@ def settle(page, quiet_ms=100, most_ms=60_000):
     return page.evaluate(SETTLED, [quiet_ms, most_ms])
 
 
+def pause(page, after_s):
+    """Lets so many seconds of the page's time pass, and stops its clock.
+
+    The time is fixed first, because on a busy machine a running clock can pass the moment of the pause."""
+    now = page.evaluate("Date.now() / 1000")
+    page.clock.set_fixed_time(now)
+    page.clock.pause_at(now)
+    page.clock.set_system_time(now)
+    page.clock.fast_forward(after_s * 1000)
+
+
 def answer_from(folder):
     """A route that takes the page's files from their sources; their headers are still the daemon's."""
     folder = pathlib.Path(folder).resolve()

@@ -7,7 +7,7 @@ import shapes
 import test_current
 import test_live_resources as resources
 import test_true
-from browser import settle
+from browser import pause, settle
 from live import GPU
 from test_current import pass_time
 from test_events import Stream
@@ -41,7 +41,7 @@ class Link:
     def __init__(self, window, daemon, view):
         window.context.add_init_script(LINK)
         self.page = window.show(daemon.admin.url, view)
-        self.page.clock.pause_at(self.page.evaluate("Date.now() / 1000") + 5)
+        pause(self.page, 5)
         self.page.evaluate("asked.length = 0")
 
     def run(self, ms, step=250, is_busy=False):
@@ -144,7 +144,7 @@ def test_a_tab_that_was_replaced_stops_listening_and_waits_for_its_turn(site, la
     page = later.show(site.admin.url, "cards?as=list")
     start_pod(site, "first")
     expect(page.get_by_role("link", name="first")).to_be_visible()
-    page.clock.pause_at(page.evaluate("Date.now() / 1000") + 5)
+    pause(page, 5)
     with page.expect_event("requestfailed", is_stream):
         page.evaluate(HOLD_LOCK)
     with page.expect_request(is_stream):

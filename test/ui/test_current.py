@@ -2,7 +2,6 @@
 import json
 import re
 import signal
-import time
 
 import pytest
 from playwright.sync_api import expect
@@ -10,7 +9,7 @@ from playwright.sync_api import expect
 import harness
 import shapes
 import test_signin
-from browser import PHONE, settle
+from browser import PHONE, pause, settle
 from shapes import N
 from test_callers import bearer
 from test_cli import ctl
@@ -153,7 +152,7 @@ def test_a_silent_daemon_is_noticed_within_30_seconds(site, later, view):
     warning = page.get_by_text(re.compile("^No response yet: updated "))
     site.process.send_signal(signal.SIGSTOP)
     try:
-        page.clock.pause_at(time.time() + 1)
+        pause(page, 1)
         for _ in range(58):
             page.clock.run_for(500)
         expect(warning).to_be_in_viewport(ratio=1)
@@ -186,7 +185,7 @@ def test_an_expired_grant_goes_within_a_minute(site, quiet):
     expect(page.get_by_text("50 at most")).to_be_visible()
     page.unroute(lists)
     pass_time(page, 65)
-    page.clock.pause_at(page.evaluate("Date.now() / 1000") + 5)
+    pause(page, 5)
     expect(page.get_by_text("40 at most")).to_be_visible()
 
 
