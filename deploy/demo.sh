@@ -65,11 +65,14 @@ build_programs() {
 
 # Sets shikirid, shikirictl and shown, the path of this directory in hints.
 find_programs() {
-	local search packages
+	local search packages venv
 	if [ -f "$top/meson.build" ]; then
 		[ "$(uname)" = Linux ] || cannot_build "shikirid needs Linux"
 		cd "$top"
+		venv=$(deploy/venv.sh build)
+		PATH=$venv:$PATH
 		mapfile -t packages < <(grep -v '^#' deploy/packages.txt)
+		[ "${CC:-}" != clang-22 ] || packages+=(clang-22)
 		if $site; then
 			command -v curl >/dev/null || packages+=(curl) # The README's calls need it.
 		fi

@@ -1,13 +1,13 @@
 #!/usr/bin/env bash
 # usage: deploy/install-packages.sh PACKAGE...
-# Installs those of the Debian packages that are missing, as root or with sudo. A name that ends with
-# "?" is left out if this system does not offer it. Without apt, it only prints the names.
+# Installs those of the Debian packages that are missing, as root or with sudo. Without apt, it only
+# prints the names.
 # It never removes a package: a conflict with an installed one is an error.
 set -euo pipefail
 
 if ! command -v apt-get >/dev/null || ! command -v dpkg-query >/dev/null; then
 	echo "This system has no apt. If a step fails, install its equivalents of these Debian packages:"
-	printf '%s\n' "${@%\?}" | paste -sd ' ' | fold -sw 100 | sed 's/^/    /'
+	printf '%s\n' "$@" | paste -sd ' ' | fold -sw 100 | sed 's/^/    /'
 	exit 0
 fi >&2
 
@@ -20,23 +20,10 @@ is_satisfied() {
 	is_installed "$1" || { [[ $1 == libcurl4-gnutls-dev ]] && is_installed libcurl4-openssl-dev; }
 }
 
-is_offered() {
-	[[ $(LC_ALL=C apt-cache policy "$1" 2>/dev/null) =~ Candidate:\ [0-9] ]]
-}
-
-# Sets missing. Without package lists, nothing is known about an optional package, so it counts.
-find_missing() {
-	local package has_lists=true
-	[[ $(apt-get indextargets 2>/dev/null) ]] || has_lists=false
-	missing=()
-	for package in "$@"; do
-		is_satisfied "${package%\?}" && continue
-		[[ $package == *\? ]] && $has_lists && ! is_offered "${package%\?}" && continue
-		missing+=("${package%\?}")
-	done
-}
-
-find_missing "$@"
+missing=()
+for package in "$@"; do
+	is_satisfied "$package" || missing+=("$package")
+done
 ((${#missing[@]})) || exit 0
 echo "installing ${#missing[@]} missing packages: ${missing[*]}"
 apt=(env DEBIAN_FRONTEND=noninteractive apt-get -q -o DPkg::Lock::Timeout=300)
@@ -53,7 +40,6 @@ log=$(mktemp)
 trap 'rm -f "$log"' EXIT
 # An unreachable source fails the update, but the other sources may have every package.
 "${apt[@]}" update >"$log" 2>&1 || true
-find_missing "$@"
 if ! "${apt[@]}" install -y --no-remove --no-install-recommends "${missing[@]}" >>"$log" 2>&1 </dev/null; then
 	tail -n 15 "$log" >&2
 	echo "apt-get could not install: ${missing[*]}" >&2

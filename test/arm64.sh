@@ -13,6 +13,10 @@ for arch in amd64 arm64; do
 	skopeo --override-arch $arch copy --quiet "oci-archive:$work/image.tar" "oci:$work/oci:$arch"
 	umoci raw unpack --rootless --image "$work/oci:$arch" "$work/$arch"
 	grep -x 'VERSION_ID="13"' "$work/$arch/etc/os-release"
+	if readelf --dynamic "$work/$arch"/usr/bin/* | grep -E 'RUNPATH|RPATH|\[lib(gcc|atomic|clang|unwind)'; then
+		echo "the $arch programs need a library of the compiler" >&2
+		exit 1
+	fi
 done
 
 wrap() { # ARCH CPU PROGRAM: qemu looks for each absolute path in the image first

@@ -4,19 +4,15 @@
 set -euo pipefail
 export LC_ALL=C
 
-TOOLS=(ziglang==0.17.1 meson==1.13.1) # Debian's meson does not know zig's linker
 # All that the CLI may depend on. The same libraries are in deploy/Brewfile.
 LIBRARIES=(gnutls jansson libcurl libpcre2-8 nettle yaml-0.1)
 top=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd -P)
 mkdir -p "$top/build-macos"
 cd "$top/build-macos"
 
-if [[ $(cat tools/installed 2>/dev/null) != "${TOOLS[*]}" ]]; then
-	/usr/bin/python3 -m venv --clear tools
-	tools/bin/pip install --quiet --disable-pip-version-check --no-compile "${TOOLS[@]}"
-	echo "${TOOLS[*]}" >tools/installed
-fi
-zig=$(echo "$PWD"/tools/lib/python*/site-packages/ziglang/zig)
+venv=$("$top/deploy/venv.sh" macos)
+PATH=$venv:$PATH
+zig=$(python3 -c 'import ziglang; print(ziglang.__path__[0])')/zig
 
 stand_in() { # PKG-CONFIG-MODULE
 	local package name
@@ -53,7 +49,7 @@ EOF
 
 echo 1..1
 # Without the flag, zig adds UBSan to an unoptimized build.
-tools/bin/meson setup meson "$top" --cross-file cross.ini --buildtype=plain -Ddaemon=false \
+meson setup meson "$top" --cross-file cross.ini --buildtype=plain -Ddaemon=false \
 	-Dc_args='-O0 -fno-sanitize=undefined'
 ninja -C meson -k 0 -j "$(nproc)"
 echo "ok 1 shikirictl links for aarch64-macos"

@@ -28,7 +28,8 @@ Prints its progress, one line per suite, the ten slowest tests, each suite's CPU
 Known faults of the simulator's scenes count as skipped, and are listed above that line.
 Compiler warnings are errors with --quick, --ci and --full, in a plain run that reuses their build,
 and if the variable CI is set.
-Installs the packages that the selected suites need with apt-get (root or sudo).
+Installs the packages that the selected suites need with apt-get (root or sudo), and with pip into build-venv.
+Needs Python 3.15, and GCC 16 or Clang 22 (CC=clang-22). --ci also needs Go 1.27, Node.js 26 and micromamba.
 Builds are in build-*, logs in build-logs, and caches in ~/.cache.
 TEXT
 }
@@ -82,9 +83,7 @@ needed_packages() {
 		! is_selected "${words[@]:2}" || echo "${words[0]}"
 	done
 	! is_selected nodes || grep -v '^#' test/nodes/packages.txt
-	command -v npm >/dev/null || ! is_selected 'api*' coverage linters || echo npm
-	# Without micromamba, the API tests build Helm with Go.
-	command -v go >/dev/null || ! is_selected 'api*' coverage 'e2e*' nodes || echo golang-go
+	[[ ${CC:-} != clang-22 ]] || echo clang-22
 }
 
 install_packages() {
@@ -93,20 +92,21 @@ install_packages() {
 	deploy/install-packages.sh "${packages[@]}"
 }
 
-# Of the pythons here, one that has pytest; meson and the tests then find it first.
-choose_python() {
-	local candidate folder="$LOGS/bin"
-	for candidate in /usr/bin/python3 python3; do
-		if "$candidate" -c 'import pytest' 2>/dev/null; then
-			mkdir -p "$folder"
-			ln -sf "$(command -v "$candidate")" "$folder/python3"
-			export PATH="$folder:$PATH"
-			return
-		fi
-	done
-	echo "run.sh: no python3 with pytest; run: apt-get install python3-pytest" >&2
-	deploy/suggest-container.sh
+require() { # NAME OLDEST WHERE-TO-GET-IT COMMAND...: the command prints the version
+	local found
+	found=$("${@:4}" 2>/dev/null | grep -oE '[0-9]+(\.[0-9]+)+' | head -n 1) || true
+	printf '%s\n' "$2" "$found" | sort -VC && return
+	echo "run.sh: these suites need $1 $2 or later, but found ${found:-none}. Install it from $3" >&2
 	exit 1
+}
+
+prepare_tools() {
+	local venv
+	venv=$(deploy/venv.sh "${SUITES[@]}")
+	export PATH="$venv:$PATH"
+	! is_selected 'e2e*' nodes || require Go 1.27 https://go.dev/dl go version
+	! is_selected 'api*' coverage linters || require Node.js 26 https://nodejs.org node --version
+	install_packages
 }
 
 # --- running one thing and telling of it --------------------------------------------------------
@@ -220,17 +220,15 @@ run_counted() {
 run_meson() {
 	local name=$1 kind=$2 build="build-$2" limit=$((3600 * PATIENCE)) log="$LOGS/$1.log" status=0
 	shift 2
-	local -a targets tests wrapper=()
+	local -a targets tests
 	build "$kind" build.ninja || return 0
 	mapfile -t targets < <(python3 test/targets.py files "$build" "$@")
 	mapfile -t tests < <(python3 test/targets.py names "$build" "$@")
 	build "$kind" "${targets[@]}" || return 0
-	# The thread sanitizer of gcc 12 wants its shadow where address randomisation may put a library.
-	[[ $kind != tsan ]] || wrapper=(setarch -R)
 	local started=$EPOCHREALTIME
 	local json="$build/meson-logs/$name.json"
 	rm -f "$json"
-	run_logged "$name" "$log" timeout --kill-after=10 "$limit" "${wrapper[@]}" meson test -C "$build" --no-rebuild \
+	run_logged "$name" "$log" timeout --kill-after=10 "$limit" meson test -C "$build" --no-rebuild \
 		--print-errorlogs --logbase "$name" --num-processes "$JOBS" -t 30 "${tests[@]}" || status=$?
 	((status != 124 && status != 137)) || echo "stopped after $limit s" >>"$log"
 	local -a counts=(0 0 0)
@@ -264,11 +262,12 @@ choose_werror() {
 }
 
 make_build() { # KIND TARGET...
-	local kind=$1 folder="build-$1" compiler=gcc werror=true
+	local kind=$1 folder="build-$1" compiler=${CC:-cc} werror=true
 	local -a options
 	mapfile -t options < <(setup_options "$kind")
-	[[ $kind != clang ]] || compiler=clang
+	[[ $kind != clang ]] || compiler=clang-22
 	[[ $kind != test ]] || werror=$WERROR
+	[[ $kind != coverage ]] || compiler=gcc
 	# gcov's notes name the build directory, so they must not come from another checkout.
 	[[ $kind == coverage ]] || ! command -v ccache >/dev/null || compiler="ccache $compiler"
 	# meson records absolute paths, and a container mounts the checkout elsewhere.
@@ -343,7 +342,7 @@ declare -A GATED_WITH=([src/core]='src/dryrun/(plan|manifest)' [src/wire]='src/d
 # other branch is a programmer's mistake.
 gate() {
 	echo "branches of $1, wanted $2 %:"
-	gcovr --root . --filter "$1/" --filter "${GATED_WITH[$1]:-$1/}" --branches --exclude-unreachable-branches \
+	gcovr --root . --filter "$1/" --filter "${GATED_WITH[$1]:-$1/}" --txt-metric branch --exclude-unreachable-branches \
 		--exclude-branches-by-pattern '.*\bassert\(.*' --fail-under-branch "$2" build-coverage
 }
 
@@ -389,7 +388,7 @@ QUICK=(unit prop-quick scenario lint)
 PLAIN=(http unit prop-quick scenario sim-kept)
 CI=(e2e api clang-tidy unit-asan tsan ui cppcheck http-asan libmicrohttpd sim sim-asan postgres model crash prop ledger-faults
 	"${PLAIN[@]}" fuzz-replay linters lint)
-FULL=(nodes "${CI[@]}" api-asan ledger-asan scenario-asan prop-asan coverage arm64 e2e-1.34.4 e2e-1.37.2 e2e-1.38.0-rc.0 fuzz macos)
+FULL=(nodes "${CI[@]}" api-asan ledger-asan scenario-asan prop-asan coverage arm64 e2e-1.34.4 e2e-1.37.3 e2e-1.38.0-rc.0 fuzz macos)
 # The API tests that show the main features, and need no other program.
 HTTP=(test/api/test_{admin_reads,apply,cli,cli_demo,dry_run,extender_captures,guarantees,health,ledger_upgrade}.py
 	test/api/test_live_{bind,pod_groups,preempt,reclaim}.py test/api/test_{ceiling_evictions,mig_strategies,moves,own_victims,patient_evictions}.py)
@@ -425,7 +424,7 @@ run_suite() {
 		run_meson tsan tsan unit/{base,kube,mirror,state,telemetry,app,http}/
 		# No unit test starts the publisher or the search for a user's tenants.
 		build tsan cmd/shikirid/shikirid || return 0
-		SHIKIRI_BUILD="$TOP/build-tsan" run_counted tsan-api 3600 setarch -R python3 "${PYTEST[@]}" -n "$JOBS" \
+		SHIKIRI_BUILD="$TOP/build-tsan" run_counted tsan-api 3600 python3 "${PYTEST[@]}" -n "$JOBS" \
 			test/api/test_{gpu_quota,live_callers}.py
 		;;
 	# An API test waits for about two thirds of its time.
@@ -434,7 +433,7 @@ run_suite() {
 	http-asan) run_with asan "$1" 3600 python3 "${PYTEST[@]}" -n "$JOBS" "${HTTP_ASAN[@]}" ;;
 	http) run_with test http 3600 python3 "${PYTEST[@]}" -n "$((2 * JOBS))" "${HTTP[@]}" ;;
 	libmicrohttpd) run_with asan "$1" 3600 test/api/libmicrohttpd.sh -n "$((2 * JOBS))" ;;
-	ui) run_with release ui 3600 test/ui/python "${PYTEST[@]}" -n "$JOBS" test/ui ;;
+	ui) run_with release ui 3600 python3 "${PYTEST[@]}" -n "$JOBS" test/ui ;;
 	model) run_with release model 3600 python3 test/model/differential.py ;;
 	# Go stops the tests sooner. The rest is for building a control plane on a busy machine.
 	e2e) run_with release e2e 7200 test/e2e/run.sh ;;
@@ -559,10 +558,8 @@ main() {
 		exit 0
 	fi
 	mkdir -p "$LOGS"
-	install_packages
-	choose_python
+	prepare_tools
 	choose_werror
-	! is_selected 'e2e*' || test/e2e/go.sh >/dev/null
 	JOBS=$(nproc)
 	RUN=$(mktemp -d)
 	trap 'rm -rf "$RUN"' EXIT

@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
 # usage: test/tool.sh NAME
-# Prints the path of a program that the tests need and Debian 12 lacks. Prefers a recent enough one
-# on PATH. Otherwise installs it into build-tools, with micromamba if present, or else with Go.
+# Prints the path of a program that the tests need in a newer version than Debian's. Prefers a recent
+# enough one on PATH. Otherwise installs it into build-tools, with micromamba if present, or else with Go.
+# Each version is the newest that could be installed from conda-forge.
 set -euo pipefail
 
 top=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd -P)
@@ -23,6 +24,14 @@ kyverno)
 	oldest=1.17.0 version=1.17.1 version_args=(version)
 	conda_package=kyverno-cli go_package=
 	;;
+cppcheck)
+	oldest=2.20.1 version=2.20.1 version_args=(--version)
+	conda_package=cppcheck go_package=
+	;;
+shellcheck)
+	oldest=0.11.0 version=0.11.0 version_args=(--version)
+	conda_package=shellcheck go_package=
+	;;
 *) echo "tool.sh: unknown tool \"$name\"" >&2 && exit 64 ;;
 esac
 
@@ -41,11 +50,8 @@ install_prebuilt() {
 }
 
 install_from_source() {
-	local root
 	[[ $go_package ]] || { echo "tool.sh: install $name $oldest or later, or micromamba" && exit 69; }
-	root=$("$top/test/e2e/go.sh")
-	GOROOT=$root GOBIN=$prefix/bin GOTOOLCHAIN=local CGO_ENABLED=0 \
-		"$root/bin/go" install -trimpath "$go_package@v$version"
+	GOBIN=$prefix/bin GOTOOLCHAIN=local CGO_ENABLED=0 go install -trimpath "$go_package@v$version"
 }
 
 mkdir -p "$top/build-tools"

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # usage: deploy/deb/build.sh OUTDIR
 # Builds the Debian package from a copy of the working tree, without root.
-# Needs debhelper and the packages in deploy/packages.txt. Honours DEB_BUILD_OPTIONS.
+# Needs Python 3.15, clang-22, debhelper and the packages in deploy/packages.txt. Honours DEB_BUILD_OPTIONS.
 set -euo pipefail
 umask 022
 
@@ -17,9 +17,11 @@ esac
 
 top=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd -P)
 if ! dpkg-checkbuilddeps "$top/deploy/deb/debian/control"; then
-	echo "build.sh: run: deploy/install-packages.sh debhelper \$(grep -v '#' deploy/packages.txt)" >&2
+	echo "build.sh: run: deploy/install-packages.sh clang-22 debhelper \$(grep -v '#' deploy/packages.txt)" >&2
 	exit 69
 fi
+venv=$("$top/deploy/venv.sh" build)
+PATH=$venv:$PATH
 mkdir -p "$1"
 out=$(cd "$1" && pwd -P)
 work=$(mktemp -d)

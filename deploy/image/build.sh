@@ -21,8 +21,8 @@ Builds an image index for amd64 and arm64, with the current libraries of Debian 
   --source URL  The repository, for the label org.opencontainers.image.source. Default: the Git
                 remote "origin", if it is an https URL without credentials.
 
-Runs on Debian 12 or 13, and installs missing tools as root or with sudo. The same commit and
-package versions give the same bytes. SOURCE_DATE_EPOCH overrides the commit's time.
+Runs on Debian 12 or 13 with Python 3.15, and installs missing tools as root or with sudo. The same
+commit and package versions give the same bytes. SOURCE_DATE_EPOCH overrides the commit's time.
 TEXT
 }
 

@@ -27,9 +27,11 @@ fi
 
 install_tools() {
 	local -a packages
+	local venv
+	venv=$("$top/deploy/venv.sh" build)
+	PATH=$venv:$PATH
 	mapfile -t packages < <(grep -v '^#\|-dev$' "$top/deploy/packages.txt")
-	[[ $arch == "$(dpkg --print-architecture)" ]] || packages+=("gcc-${triplet/_/-}")
-	"$top/deploy/install-packages.sh" "${packages[@]}"
+	"$top/deploy/install-packages.sh" "${packages[@]}" clang-22 lld-22 "binutils-${triplet/_/-}"
 }
 
 # The first source of this machine whose Release file has the label.
@@ -81,17 +83,16 @@ unpack() {
 	done
 }
 
-# -isystem and -B put the sysroot before the cross compiler's own C library. sys_root is relative to
-# the meson directory, because pkg-config garbles a space or an accent in it.
+# The compiler is Clang, because Debian 12 and 13 have no GCC 16. sys_root is relative to the meson
+# directory, because pkg-config garbles a space or an accent in it.
 write_cross_file() {
 	local lib=$sysroot/usr/lib/$triplet
 	cat >"$dir/cross.ini" <<-EOF
 		[binaries]
-		c = ['$triplet-gcc', '--sysroot=$sysroot', '-B$lib', '-Wl,-rpath-link,$lib',
-		     '-isystem', '$sysroot/usr/include/$triplet', '-isystem', '$sysroot/usr/include']
+		c = ['clang-22', '--target=$triplet', '--sysroot=$sysroot']
+		c_ld = 'lld-22'
 		ar = '$triplet-ar'
 		strip = '$triplet-strip'
-		pkgconfig = 'pkg-config'
 		pkg-config = 'pkg-config'
 		[properties]
 		needs_exe_wrapper = true
@@ -109,7 +110,7 @@ install_tools
 configure_apt
 get update --error-on=any
 mapfile -t packages < <(grep -- '^[^#].*-dev$' "$top/deploy/packages.txt")
-packages+=(base-files ca-certificates libc6-dev)
+packages+=(base-files ca-certificates libc6-dev libgcc-14-dev) # The last has the start-up files.
 wanted=$(get install --simulate "${packages[@]}" | awk '$1 == "Inst" {print $2, $3}' | sort)
 if [[ $wanted != "$(cat "$dir/unpacked" 2>/dev/null)" ]]; then
 	rm -rf "$dir"/{unpacked,sysroot,meson} "$dir"/apt/archives/*.deb

@@ -66,7 +66,7 @@ print(version().decode())' "$library")
 echo "shikirid loads libmicrohttpd $version from $library"
 
 grep -l '<microhttpd.h>' src/http/*.c |
-	xargs cc -fsyntax-only -std=c17 -D_POSIX_C_SOURCE=200809L -Wall -Wextra -Wconversion \
+	xargs "${CC:-cc}" -fsyntax-only -std=c23 -D_POSIX_C_SOURCE=200809L -Wall -Wextra -Wconversion \
 		-Wcast-qual -Wswitch-enum -Werror -Iinclude -isystem "$root/usr/include" ||
 	fail "src/http does not compile against the header of $version"
 

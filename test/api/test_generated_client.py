@@ -13,8 +13,8 @@ from test_callers import PEOPLE, get, secret, write_tokens
 
 TOOLS = ROOT / "build-tools/openapi"
 BIN = TOOLS / "node_modules/.bin"
-# These versions run on Node.js 18, which Debian 12 has.
-PACKAGES = ["openapi-typescript@7.13.0", "openapi-fetch@0.17.0", "typescript@5.9.3", "@stoplight/spectral-cli@6.15.0"]
+# openapi-typescript 7.13 needs TypeScript 5.
+PACKAGES = ["openapi-typescript@7.13.0", "openapi-fetch@0.17.0", "typescript@5.9.3", "@stoplight/spectral-cli@6.17.1"]
 NO_TELEMETRY = {"SCARF_ANALYTICS": "false", "REDOCLY_TELEMETRY": "off", "npm_config_update_notifier": "false"}
 MAIN = 'import { run } from "./client.mjs"; console.log(JSON.stringify(await run(...process.argv.slice(2))));'
 

@@ -3,6 +3,7 @@ import json
 import os
 import shutil
 import subprocess
+import sys
 
 import pytest
 
@@ -114,7 +115,8 @@ def compile_below(top):
              "meson_options.txt": "option('tests', type: 'boolean')",
              "main.c": "#include <libpq-fe.h>\nint main(void) { return !PQlibVersion(); }",
              **{f"cmd/{name}/meson.build": program.format(name) for name in ("shikirid", "shikirictl")},
-             "deploy/packages.txt": "", "deploy/install-packages.sh": "#!/bin/sh", "bin/apt-get": "#!/bin/sh\necho file:/none"}
+             "deploy/packages.txt": "", "deploy/install-packages.sh": "#!/bin/sh",
+             "deploy/venv.sh": f"#!/bin/sh\necho '{sys.prefix}/bin'", "bin/apt-get": "#!/bin/sh\necho file:/none"}
     for name, text in files.items():
         (top / name).parent.mkdir(parents=True, exist_ok=True)
         (top / name).write_text(text + "\n")

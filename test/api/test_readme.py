@@ -7,6 +7,7 @@ import shlex
 import shutil
 import socket
 import subprocess
+import sys
 import time
 from datetime import datetime
 
@@ -45,6 +46,7 @@ def shell(tmp_path):
         if name not in ("curl", "shikirictl"):
             (tmp_path / "bin" / name).symlink_to(f"/usr/bin/{name}")
     write_script(tmp_path / "deploy/install-packages.sh", f'[[ " $* " != *" curl "* ]] || ln -s {shutil.which("curl")} bin')
+    write_script(tmp_path / "deploy/venv.sh", f"echo {shlex.quote(sys.prefix)}/bin")
     with ports.reserve() as first, ports.reserve() as second:
         extender, admin = (f"127.0.0.1:{held.getsockname()[1]}" for held in (first, second))
         # shikirid rejects a repeated flag, so this fails unless the demo leaves it on its default ports.

@@ -30,13 +30,12 @@ def ask(command, texts):
 
 def ask_kubernetes(texts):
     e2e = HERE.parent / "e2e"
-    root = subprocess.run([e2e / "go.sh"], stdout=subprocess.PIPE, text=True, check=True).stdout.strip()
     with tempfile.TemporaryDirectory() as folder:
         program = Path(folder) / "selectors"
         # The flags of the control plane, so that both share Go's cache.
-        subprocess.run([f"{root}/bin/go", "build", "-C", e2e / "controlplane", "-buildvcs=false", "-trimpath",
+        subprocess.run(["go", "build", "-C", e2e / "controlplane", "-buildvcs=false", "-trimpath",
                         "-ldflags=-s -w", "-o", program, "./selectors"], check=True,
-                       env={**os.environ, "GOROOT": root, "GOTOOLCHAIN": "local", "CGO_ENABLED": "0"})
+                       env={**os.environ, "GOTOOLCHAIN": "local", "CGO_ENABLED": "0"})
         return ask([program], texts)
 
 

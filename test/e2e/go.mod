@@ -1,3 +1,3 @@
 module shikiri.dev/e2e
 
-go 1.26
+go 1.27

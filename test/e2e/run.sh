@@ -7,7 +7,7 @@ usage() {
 usage: test/e2e/run.sh [GO TEST FLAG]...      such as -run TestChurn
 
   SHIKIRI_BUILD            build folder of meson, set up with -Dfailpoints=true (build-release)
-  SHIKIRI_E2E_KUBERNETES   release to run with (1.36.3); --full adds 1.34.4, 1.37.2 and 1.38.0-rc.0
+  SHIKIRI_E2E_KUBERNETES   release to run with (1.36.8); --full adds 1.34.4, 1.37.3 and 1.38.0-rc.0
   SHIKIRI_E2E_LAG          longest random delay of the API server's responses and watch events to shikirid, such as 200ms (none)
   SHIKIRI_E2E_CHURN        duration of the churn test (30s)
   SHIKIRI_E2E_PODS         backlog of the benchmarks TestAThousandPods (1000), TestDeepQueueDelay (2000) and TestDeepQueueOrder (10000)
@@ -30,7 +30,7 @@ TEXT
 [[ ${1:-} != -h && ${1:-} != --help ]] || { usage && exit 0; }
 
 TOP="$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd -P)"
-PINNED=1.36.3
+PINNED=1.36.8
 KUEUE=v0.17.8
 RELEASE="${SHIKIRI_E2E_KUBERNETES:-$PINNED}"
 OUT="$TOP/build-e2e/$RELEASE"
@@ -49,7 +49,7 @@ source_folder() {
 	local pinned="$TOP/test/e2e/controlplane" copy="$OUT/source"
 	[[ $RELEASE != "$PINNED" ]] || { echo "$pinned" && return; }
 	mkdir -p "$copy"
-	if [[ ! -f $copy/go.sum ]] || ! cmp -s "$pinned/main.go" "$copy/main.go"; then
+	if [[ ! $copy/go.sum -nt $pinned/pin.sh ]] || ! cmp -s "$pinned/main.go" "$copy/main.go"; then
 		cp "$pinned/main.go" "$copy"
 		"$pinned/pin.sh" "$RELEASE" "$copy" >&2
 	fi
@@ -60,10 +60,6 @@ build_control_plane() {
 	local base=k8s.io/component-base/version minor=${RELEASE#1.}
 	# Go caches packages but not executables, so other checkouts would link it again.
 	local cached=${XDG_CACHE_HOME:-$HOME/.cache}/shikiri/controlplane-$RELEASE
-	if ((${minor%%.*} >= 38)); then
-		GOROOT=$("$TOP/test/e2e/go.sh" go1.27.0)
-		PATH=$GOROOT/bin:$PATH
-	fi
 	mkdir -p "${cached%/*}"
 	exec 9>"$cached.lock"
 	flock 9
@@ -117,8 +113,8 @@ count() {
 		END {printf "%d passed, %d failed, %d skipped\n", p, f, s}' "$1"
 }
 
-GOROOT=$("$TOP/test/e2e/go.sh")
-export GOROOT PATH="$GOROOT/bin:$PATH"
+venv=$("$TOP/deploy/venv.sh" e2e)
+export PATH="$venv:$PATH" PYTHONDONTWRITEBYTECODE=1
 mkdir -p "$OUT"
 rm -rf "$SHIKIRI_E2E_FOLDER"
 mkdir -p "$SHIKIRI_E2E_FOLDER"

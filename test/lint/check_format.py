@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""C sources are as clang-format 14 writes them. To repair: clang-format-14 -i FILE..."""
+"""C sources are as clang-format 22 writes them. To repair: clang-format-22 -i FILE..."""
 import re
 import shutil
 import subprocess
@@ -9,9 +9,9 @@ import lint
 
 
 def tool() -> str:
-    if shutil.which("clang-format-14"):
-        return "clang-format-14"
-    raise lint.Skip("clang-format-14 is missing (package clang-format-14)")
+    if shutil.which("clang-format-22"):
+        return "clang-format-22"
+    raise lint.Skip("clang-format-22 is missing (package clang-format-22)")
 
 
 def check(root: Path) -> list[str]:

@@ -12,7 +12,7 @@ OURS = "aks,ans,bund,fo,hist,nd,ot,te,updat,upto,wieght"
 
 def check(root: Path) -> list[str]:
     if not shutil.which("codespell"):
-        raise lint.Skip("codespell is missing (package codespell)")
+        raise lint.Skip("codespell is missing; run: test/run.sh --suite lint")
     paths = [str(p.relative_to(root)) for p in lint.files(root)
              if "corpus" not in p.parts and p.suffix not in (".db", ".png", ".gz", ".svg")
              and p.name != "LICENSE"]

@@ -8,6 +8,7 @@ import functools
 import json
 import os
 import re
+import subprocess
 import sys
 from collections.abc import Callable, Iterator
 from pathlib import Path
@@ -32,6 +33,11 @@ def files(root: Path, suffixes: tuple[str, ...] = ("",), under: tuple[str, ...] 
                           if f not in IGNORED and not (top and f.startswith("build"))]
             found.update(Path(folder) / n for n in names if n.endswith(suffixes) and n not in IGNORED)
     yield from sorted(p for p in found if p.is_file())
+
+
+def tool(name: str) -> str:
+    """The path of a program that test/tool.sh installs."""
+    return subprocess.check_output([TOP / "test/tool.sh", name], text=True).strip()
 
 
 def text(path: Path) -> str:

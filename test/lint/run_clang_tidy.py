@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""clang-tidy 14 over the product's sources. Wants a build directory that was set up with clang:
+"""clang-tidy 22 over the product's sources. Wants a build directory that was set up with clang:
 on one of gcc's, every warning flag that clang doesn't know is an error. Tests are checked too, unless
 exempt.txt lists them.
 
@@ -9,7 +9,6 @@ files, or with SHIKIRI_TEST_FULL=1 on all.
     run_clang_tidy.py BUILD-DIR
 """
 import os
-import shutil
 import subprocess
 import sys
 from pathlib import Path
@@ -31,16 +30,13 @@ def recently_changed(root: Path, commands: list[dict], limit: int) -> list[dict]
 
 
 def tidy(commands: list[dict], *options: str) -> int:
-    return analysis.run("clang-tidy-14", [Path(__file__), *lint.files(lint.TOP, (".clang-tidy",))], commands,
+    return analysis.run("clang-tidy-22", [Path(__file__), *lint.files(lint.TOP, (".clang-tidy",))], commands,
                         lambda database, source: ["-quiet", *options, "-p", database.parent, source])
 
 
 def main() -> int:
     if len(sys.argv) != 2:
         sys.exit("usage: run_clang_tidy.py BUILD-DIR")
-    if not shutil.which("clang-tidy-14"):
-        print("skipped: clang-tidy-14 is missing (package clang-tidy-14)")
-        return lint.SKIP
     commands = lint.product(Path(sys.argv[1]), with_tests=True)
     if os.environ.get("SHIKIRI_TEST_FULL") == "1":
         return tidy(commands)

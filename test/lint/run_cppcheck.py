@@ -3,7 +3,6 @@
 
     run_cppcheck.py BUILD-DIR
 """
-import shutil
 import sys
 from pathlib import Path
 
@@ -11,7 +10,7 @@ import analysis
 import lint
 
 OPTIONS = ["--enable=warning,style,performance,portability", "--inline-suppr", "--quiet",
-           "--error-exitcode=1", "--suppress=missingIncludeSystem", "--std=c11",
+           "--error-exitcode=1", "--suppress=missingIncludeSystem", "--std=c23",
            "--template={file}:{line}: {severity}: {message} [{id}]"]
 # Callbacks can't choose their parameters' types; NULL is the documented end of an argument list;
 # buffers stand first in their function; and that ret_ parameters are written exactly on SHK_OK is
@@ -23,11 +22,8 @@ NOT_FOR_US = ["constParameterCallback", "legacyUninitvar", "uninitStructMember",
 def main() -> int:
     if len(sys.argv) != 2:
         sys.exit("usage: run_cppcheck.py BUILD-DIR")
-    if not shutil.which("cppcheck"):
-        print("skipped: cppcheck is missing (package cppcheck)")
-        return lint.SKIP
     options = [*OPTIONS, *(f"--suppress={name}" for name in NOT_FOR_US)]
-    return analysis.run("cppcheck", [Path(__file__)], lint.product(Path(sys.argv[1])),
+    return analysis.run(lint.tool("cppcheck"), [Path(__file__)], lint.product(Path(sys.argv[1])),
                         lambda database, _: [f"--project={database}", *options])
 
 

@@ -1,28 +1,26 @@
 #!/usr/bin/env python3
 """Run ruff, shellcheck and eslint on all scripts, and mypy and tsc on those outside test/.
 
-Files in exempt.txt are left out. The tools are installed into build-logs/linters on first use.
+Files in exempt.txt are left out. The tools of npm are installed into build-logs/linters on first use.
 """
 import subprocess
-import sys
 from pathlib import Path
 
 import lint
 
 TOOLS = lint.TOP / "build-logs/linters"
-PYTHON_PACKAGES = ["ruff==0.17.8", "mypy==2.5.0"]
-NODE_PACKAGES = ["eslint@9.9.1", "@eslint/js@9.9.1", "globals@15.9.0", "typescript@5.9.3"]
+NODE_PACKAGES = ["eslint@10.17.0", "@eslint/js@10.0.1", "globals@17.16.0", "typescript@7.1.2"]
 NODE_BIN = TOOLS / "node_modules/.bin"
 ESLINT_CONFIG = """module.exports = [require("@eslint/js").configs.recommended,
   {languageOptions: {globals: require("globals").browser}}];
 """
 # Language, whether tests are checked too, and the command.
 LINTERS = [
-    ("py", True, [TOOLS / "bin/ruff", "check", "--no-cache", "--output-format=concise",
+    ("py", True, ["ruff", "check", "--no-cache", "--output-format=concise",
                   "--config", lint.TOP / "ruff.toml"]),
-    ("py", False, [TOOLS / "bin/mypy", "--strict", "--follow-imports=silent", "--explicit-package-bases",
+    ("py", False, ["mypy", "--strict", "--follow-imports=silent", "--explicit-package-bases",
                    "--cache-dir", TOOLS / "mypy-cache"]),
-    ("sh", True, ["shellcheck", "--external-sources", "--source-path=SCRIPTDIR", "--format=gcc"]),
+    ("sh", True, [lint.tool("shellcheck"), "--external-sources", "--source-path=SCRIPTDIR", "--format=gcc"]),
     ("js", True, [NODE_BIN / "eslint", "--config", TOOLS / "eslint.config.cjs"]),
     ("js", False, [NODE_BIN / "tsc", "--checkJs", "--noEmit", "--strict", "--skipLibCheck", "--pretty", "false",
                    "--target", "es2023", "--module", "es2022", "--moduleResolution", "bundler"]),
@@ -30,10 +28,8 @@ LINTERS = [
 
 
 def install() -> None:
-    stamp, wanted = TOOLS / "installed", " ".join(PYTHON_PACKAGES + NODE_PACKAGES)
+    stamp, wanted = TOOLS / "installed", " ".join(NODE_PACKAGES)
     if not stamp.is_file() or lint.text(stamp) != wanted:
-        subprocess.run([sys.executable, "-m", "venv", "--clear", TOOLS], check=True)
-        subprocess.run([TOOLS / "bin/pip", "install", "--quiet", *PYTHON_PACKAGES], check=True)
         subprocess.run(["npm", "install", "--loglevel=error", "--no-audit", "--no-fund", "--ignore-scripts",
                         "--prefix", TOOLS, *NODE_PACKAGES], check=True)
         stamp.write_text(wanted, encoding="utf-8")

@@ -1,6 +1,7 @@
 """The README's two commands on systems other than Debian. They build a project of one file with the real meson."""
 import os
 import re
+import shutil
 import subprocess
 
 import lint
@@ -40,6 +41,49 @@ def test_an_old_library_is_named(checkout, command, library, version):
     (checkout / f"{library}.pc").write_text(f"Name: {library}\nDescription: Ubuntu 22.04's\nVersion: {version}\n")
     done = run(checkout, *command, PKG_CONFIG_PATH=checkout)
     assert done.returncode == 1 and re.search(f"{library}.*{version}", done.stdout) and CONTAINER in done.stdout, done.stdout
+
+
+def write_script(path, body):
+    path.write_text(f"#!/bin/sh\n{body}\n")
+    path.chmod(0o755)
+
+
+@pytest.mark.parametrize("command", [DEMO, TESTS])
+@pytest.mark.parametrize("python, found", [("echo 3.9.18", "3.9.18"), ("echo 3.14.8", "3.14.8"), ("exit 127", "missing")])
+def test_an_old_python_is_named(checkout, command, python, found):
+    write_project(checkout)
+    shutil.copy(lint.TOP / "deploy/venv.sh", checkout / "deploy")
+    write_script(checkout / "python3", python)
+    done = run(checkout, *command)
+    assert done.returncode == 1 and f"needs Python 3.15 or later, but python3 is {found}." in done.stdout, done.stdout
+    assert CONTAINER in done.stdout
+
+
+@pytest.mark.parametrize("command", [DEMO, TESTS])
+def test_an_old_compiler_is_named(checkout, command):
+    """build-essential installs Debian's GCC, which is older than 16."""
+    write_project(checkout)
+    (checkout / "meson.build").write_text((lint.TOP / "meson.build").read_text())
+    (checkout / "cc").symlink_to("/usr/bin/gcc")
+    done = run(checkout, *command)
+    assert done.returncode == 1 and "needs GCC 16 or Clang 22, but the compiler is gcc 1" in done.stdout, done.stdout
+    assert "CC=clang-22" in done.stdout and CONTAINER in done.stdout
+
+
+@pytest.mark.parametrize("command", [DEMO, TESTS])
+def test_the_containers_compiler_is_installed(checkout, command):
+    write_project(checkout)
+    write_script(checkout / "deploy/install-packages.sh", 'echo "$@"; exit 1')
+    assert "clang-22" not in run(checkout, *command).stdout.split()
+    assert "clang-22" in run(checkout, *command, CC=re.search(r"CC=(\S+)", CONTAINER)[1]).stdout.split()
+
+
+@pytest.mark.parametrize("suite, program, prints, needed", [("e2e", "go", "go version go1.26.8 linux/amd64", "Go 1.27"),
+                                                            ("linters", "node", "v18.19.0", "Node.js 26")])
+def test_an_old_tool_of_a_suite_is_named(checkout, suite, program, prints, needed):
+    write_script(checkout / program, f"echo {prints}")
+    done = run(checkout, "test/run.sh", "--suite", suite)
+    assert done.returncode == 1 and f"need {needed} or later" in done.stdout, done.stdout
 
 
 def test_the_container_builds_what_its_host_could_not(checkout, tmp_path_factory):

@@ -8,7 +8,6 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 from pathlib import Path
 
-GENERATOR = "universalmutator==1.14.1"
 RULES = Path(__file__).resolve().with_name("c.rules")
 
 
@@ -25,17 +24,7 @@ class Mutant:
         return "\n".join(lines)
 
 
-def install(folder: Path) -> Path:
-    """The generator's command."""
-    stamp = folder / GENERATOR
-    if not stamp.exists():
-        subprocess.run([sys.executable, "-m", "venv", "--clear", folder], check=True)
-        subprocess.run([folder / "bin/pip", "install", "--quiet", GENERATOR], check=True)
-        stamp.touch()
-    return folder / "bin/mutate"
-
-
-def generate(generator: Path, root: Path, place: str) -> list[Mutant]:
+def generate(root: Path, place: str) -> list[Mutant]:
     """All mutants of FILE, FILE:LINE or FILE:FIRST-LAST."""
     found = re.fullmatch(r"([^:]+\.c)(?::(\d+)(?:-(\d+))?)?", place)
     if not found or not (root / found[1]).is_file():
@@ -44,7 +33,7 @@ def generate(generator: Path, root: Path, place: str) -> list[Mutant]:
     first, last = int(found[2] or 1), int(found[3] or found[2] or len(old))
     mutants = set()
     with tempfile.TemporaryDirectory() as folder:
-        subprocess.run([generator, root / found[1], "--noCheck", "--only", RULES, "--mutantDir", folder],
+        subprocess.run(["mutate", root / found[1], "--noCheck", "--only", RULES, "--mutantDir", folder],
                        cwd=folder, check=True, stdout=subprocess.DEVNULL)
         for path in Path(folder).glob("*.mutant.*"):
             new = path.read_text(encoding="utf-8").split("\n")

@@ -138,12 +138,11 @@ def parse_arguments() -> argparse.Namespace:
 
 def generate(root: Path, options: argparse.Namespace) -> list[list[Mutant]]:
     """The groups that get equal shares."""
-    generator = mutants.install(OUT / "generator")
     if options.since:
         return [[mutant for file, lines in mutants.changed_lines(TOP, options.since, "src/*.c", "cmd/*.c").items()
-                 for mutant in mutants.generate(generator, root, file) if mutant.line in lines]]
+                 for mutant in mutants.generate(root, file) if mutant.line in lines]]
     groups = [[f"src/{name}.c" for name in AREAS[place].split()] if place in AREAS else [place] for place in options.places]
-    return [[mutant for place in group for mutant in mutants.generate(generator, root, place)] for group in groups]
+    return [[mutant for place in group for mutant in mutants.generate(root, place)] for group in groups]
 
 
 def draw(space: Workspace, options: argparse.Namespace) -> list[Mutant]:

@@ -16,10 +16,9 @@ missing_prerequisites() {
 	((EUID == 0)) || echo "root, to map the lab's user IDs"
 	[[ $(uname -m) == x86_64 ]] || echo "an x86-64 machine"
 	unshare --user true 2>/dev/null || echo "user namespaces"
-	for program in apt-get gcc git go ip iptables meson micromamba nsenter openssl psql sysctl umoci; do
+	for program in apt-get gcc git go ip iptables micromamba nsenter openssl psql sysctl umoci; do
 		PATH=$PATH:/usr/sbin command -v $program >/dev/null || echo "the program $program"
 	done
-	/usr/bin/python3 -c 'import pytest' 2>/dev/null || echo "the package python3-pytest"
 	for program in shikirid shikirictl; do
 		[[ -x $build/cmd/$program/$program ]] || echo "$program in $build (set SHIKIRI_BUILD)"
 	done
@@ -41,6 +40,8 @@ trap 'exit 130' INT TERM
 missing=$(missing_prerequisites | sed 's/^/the nodes suite needs /')
 [[ -z $missing ]] || { echo "$missing" >&2 && exit 69; }
 
+venv=$("$top/deploy/venv.sh" nodes)
+PATH=$venv:$PATH
 mkdir -p "$cache" "$state"
 exec 9<"$top/test/nodes"
 flock --nonblock 9 || { echo "the nodes suite is already running in this checkout" >&2 && exit 75; }
@@ -50,5 +51,5 @@ rm -rf "$state"
 started=true
 install -D "$build/cmd/shikirictl/shikirictl" "$state/bin/shikirictl"
 "$top/deploy/image/build.sh" "$state/shikiri.tar" --build "$build"
-"$here/lab/enter.sh" "$cache" "$state" \
-	/usr/bin/python3 -B -m pytest -v --tb=short -p no:cacheprovider --junitxml /mnt/state/log/junit.xml "$@"
+"$here/lab/enter.sh" "$cache" "$state" env PYTHONUSERBASE=/mnt/src/build-venv \
+	python3 -B -m pytest -v --tb=short -p no:cacheprovider --junitxml /mnt/state/log/junit.xml "$@"

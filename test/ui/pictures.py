@@ -1,7 +1,7 @@
 """Pictures of the page, for whoever changes how it looks.
 
-    test/ui/python test/ui/pictures.py                              all views of all clusters
-    test/ui/python test/ui/pictures.py --cluster example --view now --theme dark --size phone
+    build-venv/bin/python3 test/ui/pictures.py                              all views of all clusters
+    build-venv/bin/python3 test/ui/pictures.py --cluster example --view now --theme dark --size phone
 
 The page is the daemon's own (SHIKIRI_BUILD names its build); SHIKIRI_UI=src/ui takes it from that folder."""
 import argparse

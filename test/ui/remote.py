@@ -1,6 +1,6 @@
 """Drives the dashboard for a test in another language, such as TestDashboard of test/e2e.
 
-    test/ui/python test/ui/remote.py URL FOLDER
+    build-venv/bin/python3 test/ui/remote.py URL FOLDER
 
 Each line of the input is a JSON list of a user, one of ACTIONS and its arguments. Each user has a window.
 The answer is a line with a JSON string, which is empty or says what failed. FOLDER gets each window's last picture.

@@ -48,7 +48,7 @@ func WithCPU(cpus int) Option {
 
 // NewPod makes a pod that asks for n of a resource (none when n is 0) of our scheduler.
 func NewPod(namespace, name, resource string, n int, options ...Option) *kube.Pod {
-	pod := &kube.Pod{Type: kube.Type{APIVersion: "v1", Kind: "Pod"},
+	pod := &kube.Pod{APIVersion: "v1", Kind: "Pod",
 		Metadata: kube.Meta{Namespace: namespace, Name: name, Labels: map[string]string{}, Annotations: map[string]string{}},
 		Spec:     kube.PodSpec{SchedulerName: SchedulerName, Containers: []kube.Container{{Name: "main", Image: "train:1"}}}}
 	if n > 0 {

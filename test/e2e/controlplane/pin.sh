@@ -4,7 +4,7 @@
 # k8s.io/kubernetes asks for its staging modules as v0.0.0 and replaces them by folders of its own
 # tree. Only the main module's replacements count, so each is named here again, as it was published.
 set -euo pipefail
-[[ ${1:-} =~ ^1\.[0-9]+\.[0-9]+(-rc\.[0-9]+)?$ ]] || { echo "usage: pin.sh RELEASE [FOLDER], RELEASE as in 1.36.3" >&2 && exit 64; }
+[[ ${1:-} =~ ^1\.[0-9]+\.[0-9]+(-rc\.[0-9]+)?$ ]] || { echo "usage: pin.sh RELEASE [FOLDER], RELEASE as in 1.36.8" >&2 && exit 64; }
 release=$1
 cd "${2:-"$(dirname "${BASH_SOURCE[0]}")"}"
 
@@ -18,9 +18,11 @@ staging=(api apiextensions-apiserver apimachinery apiserver cli-runtime client-g
 ((${version%%.*} < 38)) || staging+=(apiextensions-api ktesting)
 
 {
-	printf 'module shikiri.dev/e2e/controlplane\n\ngo 1.26.0\n\n'
-	# The oldest etcd server to take; go mod tidy raises it to what the release's client wants.
-	printf 'require (\n\tgo.etcd.io/etcd/server/v3 v3.6.13\n\tk8s.io/kubernetes v%s\n)\n\nreplace (\n' "$release"
+	printf 'module shikiri.dev/e2e/controlplane\n\ngo 1.27\n\n'
+	# These are the oldest versions to take, and go mod tidy raises them to what the release wants.
+	# With Go 1.27, an older x/net lacks http2.TrailerPrefix, which gRPC needs.
+	printf 'require %s\n' 'go.etcd.io/etcd/server/v3 v3.6.13' 'golang.org/x/net v0.56.0' "k8s.io/kubernetes v$release"
+	printf '\nreplace (\n'
 	for name in "${staging[@]}"; do
 		printf '\tk8s.io/%s => k8s.io/%s v0.%s\n' "$name" "$name" "$version"
 	done

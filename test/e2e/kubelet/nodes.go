@@ -36,7 +36,7 @@ func (f *Fleet) Add(node Node) error {
 	}
 	// The API server keeps the status of a Node that is created, so one call is enough.
 	return f.client.Create(nodesPath, kube.Node{
-		Type:     kube.Type{APIVersion: "v1", Kind: "Node"},
+		APIVersion: "v1", Kind: "Node",
 		Metadata: kube.Meta{Name: node.Name, Labels: labels},
 		Status:   kube.NodeStatus{Capacity: capacity, Allocatable: capacity, Conditions: nodeReady(true)},
 	}, nil)

@@ -1,6 +1,6 @@
 module shikiri.dev/e2e/operators
 
-go 1.26.0
+go 1.27
 
 tool (
 	shikiri.dev/e2e/operators/mpi

@@ -9,6 +9,7 @@ import (
 	"crypto/x509"
 	"io"
 	"log"
+	"maps"
 	"net"
 	"net/http"
 	"strings"
@@ -149,9 +150,7 @@ const catchUp = 5 * time.Millisecond
 
 func (p *Proxy) relay(w http.ResponseWriter, r *http.Request, response *http.Response) {
 	watch := strings.Contains(r.URL.RawQuery, "watch=")
-	for name, values := range response.Header {
-		w.Header()[name] = values
-	}
+	maps.Copy(w.Header(), response.Header)
 	w.WriteHeader(response.StatusCode)
 	flush := http.NewResponseController(w)
 	_ = flush.Flush() // a watch may have nothing to say for long

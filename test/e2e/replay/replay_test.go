@@ -60,7 +60,7 @@ func TestBadTraces(t *testing.T) {
 }
 
 func TestAJobThatIsEvictedAfterItsWorkHasFinished(t *testing.T) {
-	job := &Record{Job: Job{Length: Hour / 2}, Runs: []Run{{Start: Hour}}, isRunning: true}
+	job := &Record{Length: Hour / 2, Runs: []Run{{Start: Hour}}, isRunning: true}
 	job.closeRun(2 * Hour)
 	if !job.IsFinished || job.Runs[0] != (Run{Hour, Hour / 2, Hour / 2}) {
 		t.Errorf("got %+v", job)
@@ -69,14 +69,14 @@ func TestAJobThatIsEvictedAfterItsWorkHasFinished(t *testing.T) {
 
 func TestMeasures(t *testing.T) {
 	const s = time.Second
-	evicted := &Record{Job: Job{GPUs: 8, Length: 20 * s}, IsGuaranteed: true, Runs: []Run{{Start: 2 * s}}, isRunning: true}
+	evicted := &Record{GPUs: 8, Length: 20 * s, IsGuaranteed: true, Runs: []Run{{Start: 2 * s}}, isRunning: true}
 	evicted.closeRun(10 * s)
 	evicted.Runs, evicted.IsFinished = append(evicted.Runs, Run{Day - 4*s, 14 * s, 14 * s}), true
 	result := Result{GPUs: 8, End: 200 * s, Jobs: []*Record{
 		evicted,
-		{Job: Job{GPUs: 1, Arrival: 100 * s, Length: 20 * s}},
-		{Job: Job{GPUs: 2, Arrival: 140 * s, Length: 30 * s}, Runs: []Run{{194 * s, 6 * s, 6 * s}}, isRunning: true},
-		{Job: Job{GPUs: 16, Length: 10 * s}, IsTooLarge: true},
+		{GPUs: 1, Arrival: 100 * s, Length: 20 * s},
+		{GPUs: 2, Arrival: 140 * s, Length: 30 * s, Runs: []Run{{194 * s, 6 * s, 6 * s}}, isRunning: true},
+		{GPUs: 16, Length: 10 * s, IsTooLarge: true},
 	}}
 	got := map[string]float64{}
 	for _, measure := range result.Measures() {

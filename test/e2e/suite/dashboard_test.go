@@ -21,7 +21,7 @@ type browser struct {
 }
 
 func startBrowser(b *bed.Bed) *browser {
-	command := exec.Command(inSource("test/ui/python"), inSource("test/ui/remote.py"), b.Daemon.Admin, b.Folder)
+	command := exec.Command("python3", inSource("test/ui/remote.py"), b.Daemon.Admin, b.Folder)
 	command.Stderr = os.Stderr
 	in, err := command.StdinPipe()
 	b.Must(err)

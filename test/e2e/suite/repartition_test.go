@@ -160,7 +160,7 @@ func TestRepartitionFailures(t *testing.T) {
 		b.Daemon.Kill()
 		b.Daemon.Failpoint = "repartition"
 		pod := b.largePod()
-		for _, step := range strings.Fields("draining cordoning cordon relabeling label verifying uncordoning uncordon finished") {
+		for step := range strings.FieldsSeq("draining cordoning cordon relabeling label verifying uncordoning uncordon finished") {
 			if err := b.Daemon.Launch(); !diesWithin(b.Bed, bed.Patience) {
 				t.Fatalf("no crash after %s: %v", step, err)
 			}

@@ -4,8 +4,11 @@
 # shellcheck disable=SC2317 # `step` calls the functions
 set -euo pipefail
 
+# These are the newest versions that could be installed from conda-forge. The lab has a Python of its
+# own, because its user may be unable to read the caller's.
 KUBERNETES=1.34.3
-CONDA=("kubernetes-"{server,node,client}"=$KUBERNETES" kubernetes-helm=4.2.0 etcd=3.4.16 coredns=1.8.4 runc=1.4.1)
+CONDA=("kubernetes-"{server,node,client}"=$KUBERNETES" kubernetes-helm=4.2.0 etcd=3.4.16 coredns=1.8.4 runc=1.4.1
+	python=3.15)
 DEBIAN=(containerd containernetworking-plugins busybox-static)
 PLUGIN=github.com/NVIDIA/k8s-device-plugin PLUGIN_VERSION=v0.20.2
 DRA=sigs.k8s.io/dra-driver-nvidia-gpu DRA_VERSION=v0.0.0-20260501153326-b77ab3ca37c7
@@ -20,8 +23,7 @@ work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 cd "$1"
 
-GOROOT=$("$top/test/e2e/go.sh")
-export GOROOT PATH=$GOROOT/bin:$PATH GOTOOLCHAIN=local CGO_ENABLED=1
+export GOTOOLCHAIN=local CGO_ENABLED=1
 # go-nvml resolves NVML's symbols lazily, after dlopen.
 export CGO_LDFLAGS='-Wl,--unresolved-symbols=ignore-in-object-files -Wl,-z,lazy'
 
@@ -57,7 +59,7 @@ device_plugin() {
 dra_driver() {
 	mkdir "$work/dra"
 	{
-		printf 'module lab\ngo 1.26.0\n'
+		printf 'module lab\ngo 1.27\n'
 		printf 'require %s\n' "$PLUGIN $PLUGIN_VERSION" "$DRA $DRA_VERSION" "k8s.io/kubernetes v1.$DRA_KUBERNETES" \
 			k8s.io/{component-base,dynamic-resource-allocation,kubelet,mount-utils}" v0.$DRA_KUBERNETES"
 		awk -v to=v0.$DRA_KUBERNETES '/=> .\/staging/ {print "replace", $1, "v0.0.0 =>", $1, to}' \
