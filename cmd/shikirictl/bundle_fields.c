@@ -4,15 +4,9 @@
 #include <ctype.h>
 #include <string.h>
 
-#define END                                                                                        \
-	{                                                                                          \
-		.keys = NULL                                                                       \
-	}
+#define END         {.keys = NULL}
 #define ONLY(names) ((const struct bundle_field[]){{.keys = (names)}, END})
-#define METADATA                                                                                   \
-	{                                                                                          \
-		.keys = "metadata", .fields = metadata                                             \
-	}
+#define METADATA    {.keys = "metadata", .fields = metadata}
 
 static const struct bundle_field nothing[] = {END};
 

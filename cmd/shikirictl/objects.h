@@ -6,15 +6,9 @@
 #include "shikiri/wire/json.h"
 
 /* Options of every verb that changes something. */
-#define CLI_REASON                                                                                 \
-	{                                                                                          \
-		"reason", 0, "TEXT", "Record this reason in the audit log", CLI_ALL, CLI_ONCE      \
-	}
+#define CLI_REASON {"reason", 0, "TEXT", "Record this reason in the audit log", CLI_ALL, CLI_ONCE}
 #define CLI_DRY_RUN                                                                                \
-	{                                                                                          \
-		"dry-run", 0, NULL, "Show what would change without changing it", CLI_ALL,         \
-		    CLI_ONCE                                                                       \
-	}
+	{"dry-run", 0, NULL, "Show what would change without changing it", CLI_ALL, CLI_ONCE}
 
 struct cli_kind {
 	const char *name; /* as people type it: "tenant" */

@@ -214,7 +214,7 @@ static void search_suspended(struct search *search)
 
 void search_tenants(struct search *search)
 {
-	static void (*const ways[SHK_REASON_COUNT])(struct search * search) = {
+	static void (*const ways[SHK_REASON_COUNT])(struct search *search) = {
 	    [SHK_REASON_TENANT_UNKNOWN] = search_new,
 	    [SHK_REASON_MISCONFIGURED] = search_claimants,
 	    [SHK_REASON_TENANT_SUSPENDED] = search_suspended,

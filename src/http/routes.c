@@ -9,82 +9,112 @@
 #define MIB (KIB * 1024)
 
 #define VERB(path_, handler_)                                                                      \
-	{                                                                                          \
-		.listener = SHK_LISTENER_EXTENDER, .method = "POST", .pattern = (path_),           \
-		.handle = (handler_), .auth = SHK_AUTH_SCHEDULER, .query = "*",                    \
-		.body = SHK_BODY_VERB                                                              \
-	}
+	{.listener = SHK_LISTENER_EXTENDER,                                                        \
+	 .method = "POST",                                                                         \
+	 .pattern = (path_),                                                                       \
+	 .handle = (handler_),                                                                     \
+	 .auth = SHK_AUTH_SCHEDULER,                                                               \
+	 .query = "*",                                                                             \
+	 .body = SHK_BODY_VERB}
 #define PROBE(path_, handler_, query_, auth_)                                                      \
-	{                                                                                          \
-		.listener = SHK_LISTENER_ADMIN, .method = "GET", .pattern = (path_),               \
-		.handle = (handler_), .auth = SHK_AUTH_##auth_, .query = (query_),                 \
-		.is_quiet = true                                                                   \
-	}
+	{.listener = SHK_LISTENER_ADMIN,                                                           \
+	 .method = "GET",                                                                          \
+	 .pattern = (path_),                                                                       \
+	 .handle = (handler_),                                                                     \
+	 .auth = SHK_AUTH_##auth_,                                                                 \
+	 .query = (query_),                                                                        \
+	 .is_quiet = true}
 #define PAGE(path_, handler_)                                                                      \
-	{                                                                                          \
-		.listener = SHK_LISTENER_ADMIN, .method = "GET", .pattern = (path_),               \
-		.handle = (handler_), .auth = SHK_AUTH_VISITOR                                     \
-	}
+	{.listener = SHK_LISTENER_ADMIN,                                                           \
+	 .method = "GET",                                                                          \
+	 .pattern = (path_),                                                                       \
+	 .handle = (handler_),                                                                     \
+	 .auth = SHK_AUTH_VISITOR}
 #define SIGN(method_, path_, handler_, auth_)                                                      \
-	{                                                                                          \
-		.listener = SHK_LISTENER_ADMIN, .method = (method_), .pattern = (path_),           \
-		.handle = (handler_), .auth = SHK_AUTH_##auth_, .max_body = KIB                    \
-	}
+	{.listener = SHK_LISTENER_ADMIN,                                                           \
+	 .method = (method_),                                                                      \
+	 .pattern = (path_),                                                                       \
+	 .handle = (handler_),                                                                     \
+	 .auth = SHK_AUTH_##auth_,                                                                 \
+	 .max_body = KIB}
 #define READ_AS(auth_, path_, handler_, query_, cluster_)                                          \
-	{                                                                                          \
-		.listener = SHK_LISTENER_ADMIN, .method = "GET", .pattern = API path_,             \
-		.handle = (handler_), .auth = SHK_AUTH_##auth_, .query = (query_),                 \
-		.needs_cluster = (cluster_)                                                        \
-	}
+	{.listener = SHK_LISTENER_ADMIN,                                                           \
+	 .method = "GET",                                                                          \
+	 .pattern = API path_,                                                                     \
+	 .handle = (handler_),                                                                     \
+	 .auth = SHK_AUTH_##auth_,                                                                 \
+	 .query = (query_),                                                                        \
+	 .needs_cluster = (cluster_)}
 /* Of everything; and where the handler asks of what the caller may know. */
 #define READ(path_, handler_, query_, cluster_) READ_AS(READER, path_, handler_, query_, cluster_)
 #define OWN(path_, handler_, query_, cluster_)  READ_AS(KNOWN, path_, handler_, query_, cluster_)
 /* Goes on until the caller has to show again who he is. */
 #define STREAM(path_, handler_, query_)                                                            \
-	{                                                                                          \
-		.listener = SHK_LISTENER_ADMIN, .method = "GET", .pattern = API path_,             \
-		.handle = (handler_), .auth = SHK_AUTH_KNOWN, .query = (query_), .is_quiet = true  \
-	}
+	{.listener = SHK_LISTENER_ADMIN,                                                           \
+	 .method = "GET",                                                                          \
+	 .pattern = API path_,                                                                     \
+	 .handle = (handler_),                                                                     \
+	 .auth = SHK_AUTH_KNOWN,                                                                   \
+	 .query = (query_),                                                                        \
+	 .is_quiet = true}
 #define WRITE(method_, path_, handler_, query_, body_, max_, cluster_)                             \
-	{                                                                                          \
-		.listener = SHK_LISTENER_ADMIN, .method = (method_), .pattern = API path_,         \
-		.handle = (handler_), .auth = SHK_AUTH_ADMIN, .query = (query_), .body = (body_),  \
-		.max_body = (max_), .needs_cluster = (cluster_)                                    \
-	}
+	{.listener = SHK_LISTENER_ADMIN,                                                           \
+	 .method = (method_),                                                                      \
+	 .pattern = API path_,                                                                     \
+	 .handle = (handler_),                                                                     \
+	 .auth = SHK_AUTH_ADMIN,                                                                   \
+	 .query = (query_),                                                                        \
+	 .body = (body_),                                                                          \
+	 .max_body = (max_),                                                                       \
+	 .needs_cluster = (cluster_)}
 /* Changes nothing, and tells each caller of his own. */
 #define ASK(path_, handler_, query_, max_)                                                         \
-	{                                                                                          \
-		.listener = SHK_LISTENER_ADMIN, .method = "POST", .pattern = API path_,            \
-		.handle = (handler_), .auth = SHK_AUTH_KNOWN, .query = (query_),                   \
-		.body = SHK_BODY_DOCUMENT, .max_body = (max_)                                      \
-	}
+	{.listener = SHK_LISTENER_ADMIN,                                                           \
+	 .method = "POST",                                                                         \
+	 .pattern = API path_,                                                                     \
+	 .handle = (handler_),                                                                     \
+	 .auth = SHK_AUTH_KNOWN,                                                                   \
+	 .query = (query_),                                                                        \
+	 .body = SHK_BODY_DOCUMENT,                                                                \
+	 .max_body = (max_)}
 #define EMULATE(method_, path_, handler_, body_)                                                   \
-	{                                                                                          \
-		.listener = SHK_LISTENER_ADMIN, .method = (method_), .pattern = API path_,         \
-		.handle = (handler_), .auth = SHK_AUTH_ADMIN, .body = (body_),                     \
-		.max_body = 4 * MIB, .snapshot_only = true                                         \
-	}
+	{.listener = SHK_LISTENER_ADMIN,                                                           \
+	 .method = (method_),                                                                      \
+	 .pattern = API path_,                                                                     \
+	 .handle = (handler_),                                                                     \
+	 .auth = SHK_AUTH_ADMIN,                                                                   \
+	 .body = (body_),                                                                          \
+	 .max_body = 4 * MIB,                                                                      \
+	 .snapshot_only = true}
 
 /* A list of documents, or of what is shown of them. */
 #define LIST(path_, schema_, cluster_, auth_)                                                      \
-	{                                                                                          \
-		.listener = SHK_LISTENER_ADMIN, .method = "GET", .pattern = API path_,             \
-		.handle = shk_handle_objects, .auth = SHK_AUTH_##auth_,                            \
-		.query = "limit|continue|labelSelector", .needs_cluster = (cluster_),              \
-		.schema = (schema_)                                                                \
-	}
+	{.listener = SHK_LISTENER_ADMIN,                                                           \
+	 .method = "GET",                                                                          \
+	 .pattern = API path_,                                                                     \
+	 .handle = shk_handle_objects,                                                             \
+	 .auth = SHK_AUTH_##auth_,                                                                 \
+	 .query = "limit|continue|labelSelector",                                                  \
+	 .needs_cluster = (cluster_),                                                              \
+	 .schema = (schema_)}
 #define SHOW(path_, schema_, cluster_, auth_)                                                      \
-	{                                                                                          \
-		.listener = SHK_LISTENER_ADMIN, .method = "GET", .pattern = API path_,             \
-		.handle = shk_handle_object, .auth = SHK_AUTH_##auth_,                             \
-		.needs_cluster = (cluster_), .schema = (schema_)                                   \
-	}
+	{.listener = SHK_LISTENER_ADMIN,                                                           \
+	 .method = "GET",                                                                          \
+	 .pattern = API path_,                                                                     \
+	 .handle = shk_handle_object,                                                              \
+	 .auth = SHK_AUTH_##auth_,                                                                 \
+	 .needs_cluster = (cluster_),                                                              \
+	 .schema = (schema_)}
 #define EDIT(method_, path_, handler_, body_, schema_, auth_, query_)                              \
-	{                                                                                          \
-		.listener = SHK_LISTENER_ADMIN, .method = (method_), .pattern = API path_,         \
-		.handle = (handler_), .auth = SHK_AUTH_##auth_, .query = (query_),                 \
-		.body = (body_), .max_body = MIB, .schema = (schema_)                              \
-	}
+	{.listener = SHK_LISTENER_ADMIN,                                                           \
+	 .method = (method_),                                                                      \
+	 .pattern = API path_,                                                                     \
+	 .handle = (handler_),                                                                     \
+	 .auth = SHK_AUTH_##auth_,                                                                 \
+	 .query = (query_),                                                                        \
+	 .body = (body_),                                                                          \
+	 .max_body = MIB,                                                                          \
+	 .schema = (schema_)}
 #define OF_EDIT "dryRun|reason"
 /* Grants add up, so the ETag of one does not show whether a concurrent write matters. */
 #define OF_PUT(kind_) ((kind_) == SHK_DOCUMENT_GRANT ? OF_EDIT "|unchangedSince" : OF_EDIT)

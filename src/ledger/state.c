@@ -4,10 +4,11 @@
 #include <assert.h>
 
 #define DOCUMENT(table, kind_, id)                                                                 \
-	{                                                                                          \
-		.name = (table), .kind = (kind_), .get = SHK_SQL_##id##_GET,                       \
-		.scan = SHK_SQL_##id##_SCAN, .n_keys = 1                                           \
-	}
+	{.name = (table),                                                                          \
+	 .kind = (kind_),                                                                          \
+	 .get = SHK_SQL_##id##_GET,                                                                \
+	 .scan = SHK_SQL_##id##_SCAN,                                                              \
+	 .n_keys = 1}
 
 const struct shk_ledger_state_table shk_ledger_state_tables[SHK_STATE_COUNT] = {
 #define X(symbol, kind, table, ...) [SHK_STATE_##symbol] = DOCUMENT(table, kind, symbol),

@@ -117,8 +117,8 @@ enum shk_status shk_ledger_wait_add(struct shk_ledger *ledger, const struct shk_
 	    .period = {ledger->now_s - 1, ledger->now_s},
 	    .charge.parts = {[SHK_ACCOUNT_WAITED] = alloc->waited_s * SHK_PARTS,
 			     [SHK_ACCOUNT_PENDING] = pending_s * SHK_PARTS},
-	    .charge.known =
-		{[SHK_ACCOUNT_WAITED] = alloc->waited_s > 0, [SHK_ACCOUNT_PENDING] = pending_s > 0},
+	    .charge.known = {[SHK_ACCOUNT_WAITED] = alloc->waited_s > 0,
+			     [SHK_ACCOUNT_PENDING] = pending_s > 0},
 	};
 
 	return add(ledger, alloc, &use, err);

@@ -45,15 +45,15 @@ static const struct list_rule meta_list = {sizeof(struct victim_draft), &meta_vi
 
 #define VICTIMS_FIELDS(list)                                                                       \
 	{                                                                                          \
-		{.key = "Pods",                                                                    \
-		 .read = read_list,                                                                \
-		 .offset = offsetof(struct victims_draft, pods),                                   \
-		 .count = offsetof(struct victims_draft, n_pods),                                  \
-		 .rule = (list)},                                                                  \
-		    {.key = "NumPDBViolations",                                                    \
-		     .read = read_int,                                                             \
-		     .offset = offsetof(struct victims_draft, pdb_violations),                     \
-		     .max = INT64_MAX},                                                            \
+	    {.key = "Pods",                                                                        \
+	     .read = read_list,                                                                    \
+	     .offset = offsetof(struct victims_draft, pods),                                       \
+	     .count = offsetof(struct victims_draft, n_pods),                                      \
+	     .rule = (list)},                                                                      \
+	    {.key = "NumPDBViolations",                                                            \
+	     .read = read_int,                                                                     \
+	     .offset = offsetof(struct victims_draft, pdb_violations),                             \
+	     .max = INT64_MAX},                                                                    \
 	}
 
 static const struct field full_fields[] = VICTIMS_FIELDS(&full_list);

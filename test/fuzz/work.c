@@ -65,7 +65,7 @@ static void check(const char *name, enum shk_kube_kind kind, struct shk_sv text)
 
 /* --- long ones ------------------------------------------------------------------------------- */
 
-#define POD(spec)         "{\"metadata\":{\"name\":\"p\",\"namespace\":\"n\",\"uid\":\"u\"},\"spec\":{" spec
+#define POD(spec) "{\"metadata\":{\"name\":\"p\",\"namespace\":\"n\",\"uid\":\"u\"},\"spec\":{" spec
 #define CONTAINER(inside) POD("\"containers\":[{\"name\":\"c\"," inside)
 #define GPU_POD(inside)   CONTAINER("\"resources\":{\"limits\":{\"nvidia.com/gpu\":1}}}]," inside)
 #define TERMS                                                                                      \

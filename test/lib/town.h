@@ -28,7 +28,7 @@
 #define MIG1     "nvidia.com/mig-1g.10gb"
 #define MIG2     "nvidia.com/mig-2g.20gb"
 #define MIG3     "nvidia.com/mig-3g.40gb"
-#define UNITS(n) ((int64_t)(n)*SHK_PARTS)
+#define UNITS(n) ((int64_t)(n) * SHK_PARTS)
 
 #define TOWN_MAX 64
 #define TOWN_FEW 8

@@ -18,10 +18,7 @@ struct field {
 	const char *const *values;
 };
 
-#define FIELD(type, name, use, values)                                                             \
-	{                                                                                          \
-#name, offsetof(struct type, name), use, values                                    \
-	}
+#define FIELD(type, name, use, values) {#name, offsetof(struct type, name), use, values}
 
 static const char *const hardware[] = {"H100", "A100", "H100_1G", "H100_3G", "L40S_SHARED"};
 static const char *const levels[] = {"LEVEL_MIG", "LEVEL_CARD", "LEVEL_NODE"};

@@ -21,15 +21,9 @@ enum condition {
 };
 
 #define ACTS(step, label, conditions, action)                                                      \
-	{                                                                                          \
-		label, conditions, SHK_STEP_##step, SHK_ACTION_##action, SHK_STEP_##step,          \
-		    SHK_RESULT_NONE                                                                \
-	}
+	{label, conditions, SHK_STEP_##step, SHK_ACTION_##action, SHK_STEP_##step, SHK_RESULT_NONE}
 #define GOES(step, label, conditions, next, result)                                                \
-	{                                                                                          \
-		label, conditions, SHK_STEP_##step, SHK_ACTION_STORE, SHK_STEP_##next,             \
-		    SHK_RESULT_##result                                                            \
-	}
+	{label, conditions, SHK_STEP_##step, SHK_ACTION_STORE, SHK_STEP_##next, SHK_RESULT_##result}
 
 static const struct row {
 	const char *label;

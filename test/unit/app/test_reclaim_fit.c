@@ -23,12 +23,9 @@ struct sketch {
 	const char *status;
 };
 
-#define POD(...)                                                                                   \
-	{                                                                                          \
-		.name = __VA_ARGS__                                                                \
-	}
+#define POD(...)             {.name = __VA_ARGS__}
 #define ON(where, resources) .node = (where), .limits = (resources)
-#define BORROWERS            POD("a1", ON("n1", ONE)), POD("b1", ON("n1", ONE), .spec = "'priority':1,")
+#define BORROWERS POD("a1", ON("n1", ONE)), POD("b1", ON("n1", ONE), .spec = "'priority':1,")
 
 static const struct {
 	const char *expected;

@@ -8,10 +8,7 @@
 
 #include "shikiri/base/encoding.h"
 
-#define BYTES(text)                                                                                \
-	{                                                                                          \
-		text, sizeof(text) - 1                                                             \
-	}
+#define BYTES(text) {text, sizeof(text) - 1}
 
 static void test_conversion(void **state)
 {

@@ -10,10 +10,13 @@
 #define N_CLAIMS 4U
 #define N_PODS   5U
 #define DEVICE(id, ...)                                                                            \
-	{                                                                                          \
-		.driver = DRIVER, .pool = "n", .name = (id), .uuid = (id), .card = (id),           \
-		.product = "NVIDIA-H100-80GB-HBM3", __VA_ARGS__                                    \
-	}
+	{.driver = DRIVER,                                                                         \
+	 .pool = "n",                                                                              \
+	 .name = (id),                                                                             \
+	 .uuid = (id),                                                                             \
+	 .card = (id),                                                                             \
+	 .product = "NVIDIA-H100-80GB-HBM3",                                                       \
+	 __VA_ARGS__}
 
 static const struct shk_device_class any_device = {.name = DRIVER, .resource = CLASS};
 static const struct shk_taint taint = {"xid", "", "NoSchedule"};

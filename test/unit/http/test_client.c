@@ -18,10 +18,7 @@ struct name_case {
 	const char *accepted;
 };
 
-#define NAME(kind, text, accepted)                                                                 \
-	{                                                                                          \
-		SHK_CLIENT_NAME_##kind, text, sizeof(text) - 1, accepted                           \
-	}
+#define NAME(kind, text, accepted) {SHK_CLIENT_NAME_##kind, text, sizeof(text) - 1, accepted}
 
 static bool is_named(const struct name_case *c)
 {

@@ -447,9 +447,7 @@ static void test_internal_errors_are_bounded(void **state)
 {
 #define INTERNAL                                                                                   \
 	{HEAD, 200, NULL}, {ABORT, 0, EVENT("ERROR", STATUS("500", "InternalError", "oh"))},       \
-	{                                                                                          \
-		END, 0, "aborted"                                                                  \
-	}
+	    {END, 0, "aborted"}
 	static const struct step steps[] = {
 	    LISTED,
 	    INTERNAL,

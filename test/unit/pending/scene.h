@@ -11,7 +11,7 @@
 
 #include "shikiri/base/units.h"
 
-#define HOURS(n)              ((n)*QSIM_HOUR_MS)
+#define HOURS(n)              ((n) * QSIM_HOUR_MS)
 #define POD(who, n, ...)      ((struct qsim_request){.tenant = (who), .devices = (n), __VA_ARGS__})
 #define ONE(who, n)           POD(who, n, .n_pods = 1)
 #define RANKED(who, n, value) POD(who, n, .n_pods = 1, .priority = (value))

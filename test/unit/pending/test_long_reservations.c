@@ -388,8 +388,8 @@ static void it_keeps_its_guarantee_during_another_pods_turn(void **state)
 /* The job reserves H100s, and a nominated pod has a turn on its tenant's one guaranteed A100. */
 static void assert_turn_keeps_other_model(const char *quota)
 {
-	const struct qsim_tenant tenants[] = {
-	    [OWNER] = {.quota = quota}, [RIVAL] = {.guaranteed = 1}};
+	const struct qsim_tenant tenants[] = {[OWNER] = {.quota = quota},
+					      [RIVAL] = {.guaranteed = 1}};
 	const struct qsim_request small =
 	    POD(OWNER, 1, .n_pods = 1, .product = "NVIDIA-A100-SXM4-80GB");
 

@@ -103,18 +103,9 @@ static struct shk_peers *peers_of(const char *spec, const struct sketch *others,
 			     decode(&(struct sketch){.metadata = WEB, .spec = spec}), &town.arena);
 }
 
-#define ON(where, labels)                                                                          \
-	{                                                                                          \
-		.node = (where), .metadata = (labels)                                              \
-	}
-#define IN(name, where, labels)                                                                    \
-	{                                                                                          \
-		.node = (where), .metadata = (labels), .namespace_ = (name)                        \
-	}
-#define WITH(where, rules)                                                                         \
-	{                                                                                          \
-		.node = (where), .metadata = DB, .spec = (rules)                                   \
-	}
+#define ON(where, labels)       {.node = (where), .metadata = (labels)}
+#define IN(name, where, labels) {.node = (where), .metadata = (labels), .namespace_ = (name)}
+#define WITH(where, rules)      {.node = (where), .metadata = DB, .spec = (rules)}
 
 static const struct {
 	const char *expected;
