@@ -5,7 +5,6 @@
 #ifndef SHIKIRICTL_CLI_H
 #define SHIKIRICTL_CLI_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "shikiri/base/arena.h"

@@ -5,7 +5,6 @@
 #ifndef SHIKIRICTL_PKI_H
 #define SHIKIRICTL_PKI_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

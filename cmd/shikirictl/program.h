@@ -5,7 +5,6 @@
 #ifndef SHIKIRICTL_PROGRAM_H
 #define SHIKIRICTL_PROGRAM_H
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <sys/types.h>
 

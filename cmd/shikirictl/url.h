@@ -2,8 +2,6 @@
 #ifndef SHIKIRICTL_URL_H
 #define SHIKIRICTL_URL_H
 
-#include <stdbool.h>
-
 #include "shikiri/base/arena.h"
 
 struct cli_url {

@@ -4,7 +4,6 @@
 #ifndef SHIKIRI_APP_CLIENT_CA_H
 #define SHIKIRI_APP_CLIENT_CA_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "shikiri/kube/config.h"

@@ -3,7 +3,6 @@
 #ifndef SHIKIRI_APP_SCHEDULERS_H
 #define SHIKIRI_APP_SCHEDULERS_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "shikiri/base/arena.h"

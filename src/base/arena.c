@@ -1,7 +1,6 @@
 #include "shikiri/base/arena.h"
 
 #include <assert.h>
-#include <stdalign.h>
 #include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>

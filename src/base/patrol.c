@@ -1,7 +1,6 @@
 #include "shikiri/base/patrol.h"
 
 #include <pthread.h>
-#include <stdbool.h>
 #include <stdlib.h>
 
 #include "shikiri/base/clock.h"

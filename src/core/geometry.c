@@ -1,6 +1,5 @@
 #include "shikiri/core/geometry.h"
 
-#include <stdbool.h>
 #include <string.h>
 
 #include "shikiri/base/str.h"

@@ -6,7 +6,6 @@
 #define SHIKIRI_SRC_HTTP_CERTS_H
 
 #include <stdatomic.h>
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -5,7 +5,6 @@
 #ifndef SHIKIRI_SRC_HTTP_CLIENT_H
 #define SHIKIRI_SRC_HTTP_CLIENT_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #include <gnutls/gnutls.h>

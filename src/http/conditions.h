@@ -2,8 +2,6 @@
 #ifndef SHIKIRI_SRC_HTTP_CONDITIONS_H
 #define SHIKIRI_SRC_HTTP_CONDITIONS_H
 
-#include <stdbool.h>
-
 #include "problem.h"
 
 /* The headers, NULL where they are absent. etag is the object's, in its quotes; NULL: there is

@@ -4,8 +4,6 @@
 #ifndef SHIKIRI_SRC_HTTP_EVENTS_H
 #define SHIKIRI_SRC_HTTP_EVENTS_H
 
-#include <stdbool.h>
-
 #include "shikiri/base/news.h"
 #include "shikiri/base/str.h"
 

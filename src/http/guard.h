@@ -7,7 +7,6 @@
 #ifndef SHIKIRI_SRC_HTTP_GUARD_H
 #define SHIKIRI_SRC_HTTP_GUARD_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

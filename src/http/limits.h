@@ -4,7 +4,6 @@
 #ifndef SHIKIRI_SRC_HTTP_LIMITS_H
 #define SHIKIRI_SRC_HTTP_LIMITS_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 struct shk_limits; /* opaque; any thread */

@@ -2,8 +2,6 @@
 #ifndef SHIKIRI_SRC_HTTP_OPENAPI_H
 #define SHIKIRI_SRC_HTTP_OPENAPI_H
 
-#include <stdbool.h>
-
 #include "shikiri/base/str.h"
 
 /* schemas.json: an object of what routes answer, by the names that they have in the table. */

@@ -7,7 +7,6 @@
 #ifndef SHIKIRI_SRC_HTTP_SESSIONS_H
 #define SHIKIRI_SRC_HTTP_SESSIONS_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "shikiri/base/hash.h"

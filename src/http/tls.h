@@ -6,8 +6,6 @@
 #ifndef SHIKIRI_SRC_HTTP_TLS_H
 #define SHIKIRI_SRC_HTTP_TLS_H
 
-#include <stdbool.h>
-
 #include <gnutls/abstract.h>
 #include <gnutls/gnutls.h>
 

@@ -5,7 +5,6 @@
 #ifndef SHIKIRI_SRC_KUBE_ABSENCE_H
 #define SHIKIRI_SRC_KUBE_ABSENCE_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* Zeroed: the server is there. */

@@ -2,8 +2,6 @@
 #ifndef SHIKIRI_SRC_KUBE_BASE64_H
 #define SHIKIRI_SRC_KUBE_BASE64_H
 
-#include <stdbool.h>
-
 #include "shikiri/base/str.h"
 
 /* Appends what text stands for. Strict (padded, no stray bits, no other characters), but for line

@@ -7,7 +7,6 @@
 #ifndef SHIKIRI_SRC_KUBE_CREDENTIALS_H
 #define SHIKIRI_SRC_KUBE_CREDENTIALS_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "shikiri/kube/config.h"

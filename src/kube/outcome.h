@@ -2,8 +2,6 @@
 #ifndef SHIKIRI_SRC_KUBE_OUTCOME_H
 #define SHIKIRI_SRC_KUBE_OUTCOME_H
 
-#include <stdbool.h>
-
 #include "shikiri/base/str.h"
 #include "shikiri/kube/kube.h"
 

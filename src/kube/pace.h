@@ -2,7 +2,6 @@
 #ifndef SHIKIRI_SRC_KUBE_PACE_H
 #define SHIKIRI_SRC_KUBE_PACE_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -9,7 +9,6 @@
 #ifndef SHIKIRI_SRC_KUBE_REFLECTOR_H
 #define SHIKIRI_SRC_KUBE_REFLECTOR_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "shikiri/base/error.h"

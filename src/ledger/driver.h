@@ -3,7 +3,6 @@
 #ifndef SHIKIRI_LEDGER_DRIVER_H
 #define SHIKIRI_LEDGER_DRIVER_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -5,7 +5,6 @@
 #ifndef SHIKIRI_LEDGER_PRIV_H
 #define SHIKIRI_LEDGER_PRIV_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -7,7 +7,6 @@
 #ifndef SHIKIRI_WIRE_FIELDS_H
 #define SHIKIRI_WIRE_FIELDS_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -2,7 +2,6 @@
 #ifndef SHIKIRI_WIRE_LEX_H
 #define SHIKIRI_WIRE_LEX_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #define LONGEST_NUMBER 512 /* characters; nothing real is longer */

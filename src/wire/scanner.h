@@ -6,7 +6,6 @@
 #ifndef SHIKIRI_WIRE_SCANNER_H
 #define SHIKIRI_WIRE_SCANNER_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "shikiri/base/arena.h"

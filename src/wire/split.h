@@ -5,7 +5,6 @@
 #ifndef SHIKIRI_SRC_WIRE_SPLIT_H
 #define SHIKIRI_SRC_WIRE_SPLIT_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "shikiri/base/str.h"

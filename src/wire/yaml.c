@@ -1,6 +1,5 @@
 #include "tree.h"
 
-#include <stdbool.h>
 #include <string.h>
 
 #include <yaml.h>

@@ -3,7 +3,6 @@
 #ifndef SHIKIRI_TEST_FUZZ_H
 #define SHIKIRI_TEST_FUZZ_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <stdlib.h>

@@ -4,8 +4,6 @@
 #ifndef SHIKIRI_TEST_FAULT_VFS_H
 #define SHIKIRI_TEST_FAULT_VFS_H
 
-#include <stdbool.h>
-
 #define FAULT_VFS "fault"
 
 enum fault_op {

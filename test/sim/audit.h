@@ -2,8 +2,6 @@
 #ifndef SHIKIRI_TEST_SIM_AUDIT_H
 #define SHIKIRI_TEST_SIM_AUDIT_H
 
-#include <stdbool.h>
-
 /* An eviction counts under the first promise that it breaks. */
 enum finding {
 	ENDLESS,

@@ -2,8 +2,6 @@
 #ifndef SHIKIRI_TEST_SIM_WAITS_H
 #define SHIKIRI_TEST_SIM_WAITS_H
 
-#include <stdbool.h>
-
 /* Returns whether every pod has started, or every grace period, backoff and retry is over. */
 bool waits_are_final(void);
 /* Fails the scene if a pod within its guarantee could start by evicting eligible borrowers. */

@@ -2,8 +2,6 @@
 #ifndef SHIKIRI_ADVICE_SHARING_H
 #define SHIKIRI_ADVICE_SHARING_H
 
-#include <stdbool.h>
-
 #include "shikiri/base/arena.h"
 #include "shikiri/core/geometry.h"
 

@@ -2,7 +2,6 @@
 #ifndef SHIKIRI_ADVICE_UNBLOCKER_H
 #define SHIKIRI_ADVICE_UNBLOCKER_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #define SHK_UNBLOCKERS ((size_t)5)

@@ -3,7 +3,6 @@
 #ifndef SHIKIRI_APP_CONFIG_H
 #define SHIKIRI_APP_CONFIG_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -2,7 +2,6 @@
 #ifndef SHIKIRI_APP_EXPLANATION_H
 #define SHIKIRI_APP_EXPLANATION_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -8,8 +8,6 @@
 #ifndef SHIKIRI_BASE_LOG_H
 #define SHIKIRI_BASE_LOG_H
 
-#include <stdbool.h>
-
 enum shk_log_level { SHK_LOG_DEBUG, SHK_LOG_INFO, SHK_LOG_WARN, SHK_LOG_ERROR };
 
 bool shk_log_level_parse(const char *text, enum shk_log_level *ret_level);

@@ -3,7 +3,6 @@
 #ifndef SHIKIRI_BASE_MAP_H
 #define SHIKIRI_BASE_MAP_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -3,8 +3,6 @@
 #ifndef SHIKIRI_BASE_METER_H
 #define SHIKIRI_BASE_METER_H
 
-#include <stdbool.h>
-
 #include "shikiri/base/hours.h"
 
 enum shk_calendar { SHK_CALENDAR_NONE = 0, SHK_CALENDAR_MONTH, SHK_CALENDAR_WEEK };

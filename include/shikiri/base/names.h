@@ -2,8 +2,6 @@
 #ifndef SHIKIRI_BASE_NAMES_H
 #define SHIKIRI_BASE_NAMES_H
 
-#include <stdbool.h>
-
 #include "shikiri/base/str.h"
 
 bool shk_name_is_label(struct shk_sv text); /* DNS-1123 label, 1..63: namespaces, tenants */

@@ -3,7 +3,6 @@
 #ifndef SHIKIRI_BASE_STR_H
 #define SHIKIRI_BASE_STR_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -3,7 +3,6 @@
 #ifndef SHIKIRI_BASE_UNITS_H
 #define SHIKIRI_BASE_UNITS_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -3,7 +3,6 @@
 #ifndef SHIKIRI_CORE_DEVICES_H
 #define SHIKIRI_CORE_DEVICES_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -2,8 +2,6 @@
 #ifndef SHIKIRI_CORE_END_REASON_H
 #define SHIKIRI_CORE_END_REASON_H
 
-#include <stdbool.h>
-
 /* X(symbol, name, whether it is an eviction, sentence). The ledger stores the names. */
 #define SHK_END_REASONS(X)                                                                         \
 	X(UNKNOWN, "Unknown", false, "The pod was removed while shikirid could not observe it")    \

@@ -4,7 +4,6 @@
 #ifndef SHIKIRI_CORE_GPU_FAULT_H
 #define SHIKIRI_CORE_GPU_FAULT_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "shikiri/base/arena.h"

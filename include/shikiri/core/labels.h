@@ -2,7 +2,6 @@
 #ifndef SHIKIRI_CORE_LABELS_H
 #define SHIKIRI_CORE_LABELS_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 struct shk_pair {

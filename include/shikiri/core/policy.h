@@ -3,7 +3,6 @@
 #ifndef SHIKIRI_CORE_POLICY_H
 #define SHIKIRI_CORE_POLICY_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -5,7 +5,6 @@
 #ifndef SHIKIRI_CORE_RESOURCE_H
 #define SHIKIRI_CORE_RESOURCE_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "shikiri/core/policy.h"

@@ -2,7 +2,6 @@
 #ifndef SHIKIRI_CORE_SILENCE_H
 #define SHIKIRI_CORE_SILENCE_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* The scheduler looks at a waiting pod again after 5 minutes at the latest, checked every 30 s. */

@@ -5,7 +5,6 @@
 #ifndef SHIKIRI_CORE_TENANCY_H
 #define SHIKIRI_CORE_TENANCY_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -9,7 +9,6 @@
 #ifndef SHIKIRI_KUBE_ELECTION_H
 #define SHIKIRI_KUBE_ELECTION_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #define SHK_IDENTITY_SIZE  320

@@ -7,7 +7,6 @@
 #ifndef SHIKIRI_KUBE_KUBE_H
 #define SHIKIRI_KUBE_KUBE_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -2,7 +2,6 @@
 #ifndef SHIKIRI_LEDGER_COPY_H
 #define SHIKIRI_LEDGER_COPY_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "shikiri/base/error.h"

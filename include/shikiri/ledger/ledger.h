@@ -26,7 +26,6 @@
 #ifndef SHIKIRI_LEDGER_LEDGER_H
 #define SHIKIRI_LEDGER_LEDGER_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <stdio.h>

@@ -6,7 +6,6 @@
 #ifndef SHIKIRI_MIRROR_INDEX_H
 #define SHIKIRI_MIRROR_INDEX_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "shikiri/mirror/object.h"

@@ -2,7 +2,6 @@
 #ifndef SHIKIRI_MIRROR_NODE_SET_H
 #define SHIKIRI_MIRROR_NODE_SET_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -6,7 +6,6 @@
 #define SHIKIRI_MIRROR_OBJECT_H
 
 #include <stdatomic.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "shikiri/base/arena.h"

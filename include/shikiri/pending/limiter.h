@@ -4,7 +4,6 @@
 #ifndef SHIKIRI_PENDING_LIMITER_H
 #define SHIKIRI_PENDING_LIMITER_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #define SHK_LIMITER_SECONDS 61

@@ -2,7 +2,6 @@
 #ifndef SHIKIRI_STATE_ANSWER_H
 #define SHIKIRI_STATE_ANSWER_H
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <stdio.h>
 

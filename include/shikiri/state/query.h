@@ -2,7 +2,6 @@
 #ifndef SHIKIRI_STATE_QUERY_H
 #define SHIKIRI_STATE_QUERY_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "shikiri/base/hours.h"

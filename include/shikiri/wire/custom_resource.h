@@ -2,7 +2,6 @@
 #ifndef SHIKIRI_WIRE_CUSTOM_RESOURCE_H
 #define SHIKIRI_WIRE_CUSTOM_RESOURCE_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "shikiri/base/arena.h"

@@ -4,8 +4,6 @@
 #ifndef SHIKIRI_WIRE_GPU_HINTS_H
 #define SHIKIRI_WIRE_GPU_HINTS_H
 
-#include <stdbool.h>
-
 struct shk_gpu_hint {
 	const char *object; /* a pod's uid; else "ElasticQuota speech/gpus" */
 	const char *where;  /* "annotation gpu-fraction", or the path of a limit */

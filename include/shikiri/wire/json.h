@@ -5,7 +5,6 @@
 #ifndef SHIKIRI_WIRE_JSON_H
 #define SHIKIRI_WIRE_JSON_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "shikiri/base/str.h"

@@ -4,7 +4,6 @@
 #ifndef SHIKIRI_WIRE_PROMETHEUS_H
 #define SHIKIRI_WIRE_PROMETHEUS_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "shikiri/base/arena.h"

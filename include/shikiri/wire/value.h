@@ -4,7 +4,6 @@
 #ifndef SHIKIRI_WIRE_VALUE_H
 #define SHIKIRI_WIRE_VALUE_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -10,7 +10,6 @@
 #ifndef SHIKIRI_WIRE_WATCH_H
 #define SHIKIRI_WIRE_WATCH_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "shikiri/base/arena.h"

@@ -5,7 +5,6 @@
 #ifndef SHIKIRI_CORE_FLOW_H
 #define SHIKIRI_CORE_FLOW_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "shikiri/base/arena.h"

@@ -3,7 +3,6 @@
 #define TEST_BASE_DEATH_H
 
 #include <fcntl.h>
-#include <stdbool.h>
 #include <sys/types.h>
 #include <sys/wait.h>
 #include <unistd.h>

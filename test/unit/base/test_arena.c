@@ -1,7 +1,6 @@
 #include "shikiri/base/arena.h"
 
 #include <setjmp.h>
-#include <stdalign.h>
 #include <stdarg.h>
 #include <stddef.h>
 #include <stdint.h>

@@ -2,7 +2,6 @@
 #ifndef SHIKIRI_TEST_KUBE_SERVER_H
 #define SHIKIRI_TEST_KUBE_SERVER_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 enum server_then {

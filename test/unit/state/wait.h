@@ -3,7 +3,6 @@
 #define SHIKIRI_TEST_STATE_WAIT_H
 
 #include <stdatomic.h>
-#include <stdbool.h>
 #include <time.h>
 
 #include "shikiri/app/service.h"
