@@ -1,6 +1,7 @@
 #include "shikiri/base/arena.h"
 
 #include <assert.h>
+#include <stdckdint.h>
 #include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -181,7 +182,7 @@ void *shk_arena_array(struct shk_arena *arena, size_t n, size_t size)
 {
 	size_t product;
 
-	if (__builtin_mul_overflow(n, size, &product))
+	if (ckd_mul(&product, n, size))
 		abort();
 	return shk_arena_alloc(arena, product);
 }

@@ -1,6 +1,7 @@
 #include "shikiri/base/hours.h"
 
 #include <assert.h>
+#include <stdckdint.h>
 #include <string.h>
 
 #include "shikiri/base/sort.h"
@@ -19,7 +20,7 @@ void shk_hours_add(struct shk_hours *sum, int64_t parts, int64_t seconds)
 	int64_t product;
 
 	/* Mostly it fits, and a year of pods has millions of sums. */
-	if (!__builtin_mul_overflow(parts, seconds, &product))
+	if (!ckd_mul(&product, parts, seconds))
 		more = (struct shk_hours){product / SHK_PARTS, product % SHK_PARTS};
 	else if (shk_muldiv(parts, seconds, 1, SHK_PARTS, &more.units))
 		/* Small, whatever the factors wrap around to. */

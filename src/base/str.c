@@ -2,6 +2,7 @@
 
 #include <assert.h>
 #include <stdarg.h>
+#include <stdckdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -154,7 +155,7 @@ void shk_buf_reserve(struct shk_buf *buf, size_t more)
 {
 	size_t needed;
 
-	if (__builtin_add_overflow(buf->len, more, &needed) || needed > SIZE_MAX / 4)
+	if (ckd_add(&needed, buf->len, more) || needed > SIZE_MAX / 4)
 		abort();
 	needed++;
 	if (needed <= buf->cap)

@@ -2,6 +2,7 @@
 
 #include <assert.h>
 #include <inttypes.h>
+#include <stdckdint.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -62,8 +63,7 @@ static bool take_digits(struct shk_sv *in, int64_t *ret_value, size_t *ret_n)
 	size_t n = 0;
 
 	for (; at_digit(in); n++) {
-		if (__builtin_mul_overflow(value, 10, &value) ||
-		    __builtin_add_overflow(value, take_digit(in), &value))
+		if (ckd_mul(&value, value, 10) || ckd_add(&value, value, take_digit(in)))
 			return false;
 	}
 	*ret_value = value;
@@ -211,8 +211,7 @@ static bool integer_part(const struct decimal *dec, int point, int64_t *ret_valu
 	for (int i = 0; i < point; i++) {
 		int digit = i < dec->n ? dec->digits[i] : 0;
 
-		if (__builtin_mul_overflow(value, 10, &value) ||
-		    __builtin_add_overflow(value, digit, &value))
+		if (ckd_mul(&value, value, 10) || ckd_add(&value, value, digit))
 			return false;
 	}
 	*ret_value = value;
@@ -338,7 +337,7 @@ bool shk_muldiv(int64_t a, int64_t b, int64_t c, int64_t d, int64_t *ret_value)
 	u128 product;
 
 	assert(a >= 0 && b >= 0 && c >= 0 && d > 0);
-	if (__builtin_mul_overflow((u128)a * (u128)b, (u128)c, &product))
+	if (ckd_mul(&product, (u128)a * (u128)b, (u128)c))
 		return false;
 	product /= (uint64_t)d;
 	if (product > INT64_MAX)

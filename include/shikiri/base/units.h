@@ -3,6 +3,7 @@
 #ifndef SHIKIRI_BASE_UNITS_H
 #define SHIKIRI_BASE_UNITS_H
 
+#include <stdckdint.h>
 #include <stddef.h>
 #include <stdint.h>
 
@@ -58,7 +59,7 @@ static inline bool shk_add(int64_t a, int64_t b, int64_t *ret_sum)
 {
 	int64_t sum;
 
-	if (__builtin_add_overflow(a, b, &sum))
+	if (ckd_add(&sum, a, b))
 		return false;
 	*ret_sum = sum;
 	return true;

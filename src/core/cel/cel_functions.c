@@ -2,6 +2,7 @@
  */
 #include "cel_tree.h"
 
+#include <stdckdint.h>
 #include <string.h>
 
 #include "shikiri/base/sort.h"
@@ -157,11 +158,11 @@ static struct cel_value calculate(const struct cel_call *call)
 	char sign = *call->function->name;
 
 	if (sign == '+')
-		return __builtin_add_overflow(a, b, &a) ? cel_error() : new_int(a);
+		return ckd_add(&a, a, b) ? cel_error() : new_int(a);
 	if (sign == '-')
-		return __builtin_sub_overflow(a, b, &a) ? cel_error() : new_int(a);
+		return ckd_sub(&a, a, b) ? cel_error() : new_int(a);
 	if (sign == '*')
-		return __builtin_mul_overflow(a, b, &a) ? cel_error() : new_int(a);
+		return ckd_mul(&a, a, b) ? cel_error() : new_int(a);
 	if (b == 0 || (a == INT64_MIN && b == -1))
 		return cel_error();
 	return new_int(sign == '/' ? a / b : a % b);

@@ -1,6 +1,7 @@
 /* cel_parse.c - parses a selector, and checks its types as Kubernetes does. */
 #include "cel_tree.h"
 
+#include <stdckdint.h>
 #include <string.h>
 
 #define MOST_NESTING 24
@@ -299,9 +300,8 @@ static struct cel_node *parse_int(struct parser *p)
 	for (p->at += base == 16 ? 2 : 0; is_word_char(*p->at); p->at++) {
 		int digit = shk_hex_digit(*p->at);
 
-		overflows |= digit < 0 || digit >= base ||
-			     __builtin_mul_overflow(number, base, &number) ||
-			     __builtin_add_overflow(number, digit, &number);
+		overflows |= digit < 0 || digit >= base || ckd_mul(&number, number, base) ||
+			     ckd_add(&number, number, digit);
 	}
 	if (overflows)
 		fail(p);

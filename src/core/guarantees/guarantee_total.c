@@ -1,5 +1,7 @@
 #include "shikiri/core/guarantee_total.h"
 
+#include <stdckdint.h>
+
 #include "shikiri/base/units.h"
 
 int64_t shk_limit_lent(const struct shk_limit *limit)
@@ -38,8 +40,7 @@ static bool add_devices(int64_t *sum, int64_t parts, int64_t size)
 {
 	int64_t product;
 
-	return !__builtin_mul_overflow(parts / SHK_PARTS, size, &product) &&
-	       !__builtin_add_overflow(*sum, product, sum);
+	return !ckd_mul(&product, parts / SHK_PARTS, size) && !ckd_add(sum, *sum, product);
 }
 
 struct shk_guarantee_total shk_guarantee_total(const struct shk_books *books,
