@@ -3,8 +3,8 @@
 #include <nettle/sha2.h>
 #include <nettle/version.h>
 
-_Static_assert(SHK_SHA256_SIZE == SHA256_DIGEST_SIZE, "one digest");
-_Static_assert(SHK_SHA256_HEX == 2 * SHA256_DIGEST_SIZE + 1, "two digits a byte");
+static_assert(SHK_SHA256_SIZE == SHA256_DIGEST_SIZE, "one digest");
+static_assert(SHK_SHA256_HEX == 2 * SHA256_DIGEST_SIZE + 1, "two digits a byte");
 
 void shk_sha256(const void *a, size_t a_len, const void *b, size_t b_len,
 		uint8_t ret_digest[SHK_SHA256_SIZE])

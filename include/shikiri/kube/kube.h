@@ -55,7 +55,7 @@ enum shk_kube_kind {
 #define SHK_KUBE_MOST_KINDS   (SHK_KUBE_GPU_QUOTAS + 1)
 #define SHK_KUBE_CUSTOM_API   "/apis/shikiri.dev/v1/"
 
-_Static_assert(SHK_KUBE_MOST_KINDS <= 32, "a set of kinds is an unsigned");
+static_assert(SHK_KUBE_MOST_KINDS <= 32, "a set of kinds is an unsigned");
 
 static inline bool shk_kube_is_custom(enum shk_kube_kind kind)
 {
