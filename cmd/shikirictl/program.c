@@ -34,7 +34,7 @@ static char **copy_of(const char *const *texts)
 }
 
 /* In the child. */
-static _Noreturn void become(const char *const *argv, const char *const *environment, int out)
+[[noreturn]] static void become(const char *const *argv, const char *const *environment, int out)
 {
 	int nothing = isatty(STDIN_FILENO) ? STDIN_FILENO : open("/dev/null", O_RDONLY | O_CLOEXEC);
 
@@ -134,7 +134,7 @@ void cli_program_stop(const struct cli_program *program)
 	(void)close(program->out);
 }
 
-static _Noreturn void become_nobodys(const char *const *argv)
+[[noreturn]] static void become_nobodys(const char *const *argv)
 {
 	int nothing = open("/dev/null", O_RDWR | O_CLOEXEC);
 

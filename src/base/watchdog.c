@@ -14,7 +14,7 @@ void shk_pipe_open(int ret_ends[2])
 }
 
 /* Its own session keeps the terminal's signals, such as Ctrl-C, from the shell. */
-static _Noreturn void exec_shell(int input, const char *command, const char *argument)
+[[noreturn]] static void exec_shell(int input, const char *command, const char *argument)
 {
 	char *const environment[] = {NULL};
 	int nothing = open("/dev/null", O_WRONLY | O_CLOEXEC);
