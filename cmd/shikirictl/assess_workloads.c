@@ -58,9 +58,8 @@ static void put_rows(struct cli_assessment *a, const char *name, key_fn *key_of,
 }
 
 /* Pending and finished pods count too, because their successors would be rejected. */
-static const char *other_scheduler_of(const struct cli_assessment *a, const struct shk_pod *pod)
+static const char *other_scheduler_of(const struct cli_assessment *, const struct shk_pod *pod)
 {
-	(void)a;
 	if (shk_str_equals(pod->scheduler_name, "default-scheduler") ||
 	    shk_str_equals(pod->scheduler_name, SHK_SECOND_SCHEDULER))
 		return NULL;

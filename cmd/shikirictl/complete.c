@@ -287,9 +287,8 @@ static void print(struct completion *c)
 }
 
 /* Somebody sits before a prompt that doesn't move. Whatever we have started ends with us. */
-static void give_up(int signal_)
+static void give_up(int)
 {
-	(void)signal_;
 	_exit(write(STDOUT_FILENO, ":4\n", 3) != 3);
 }
 

@@ -8,10 +8,8 @@
 #define CHECKS_PER_NODE 16 /* One pod's trials cost about that many. */
 
 /* The route is closed to callers who see only some tenants. */
-static bool sees_all(const void *context, const char *tenant)
+static bool sees_all(const void *, const char *)
 {
-	(void)context;
-	(void)tenant;
 	return true;
 }
 

@@ -122,11 +122,8 @@ static void *allocate(size_t size, void *arena)
 	return shk_arena_alloc(arena, size);
 }
 
-/* cppcheck-suppress constParameter ; PCRE2 prescribes the type */
-static void leave_to_arena(void *memory, void *arena)
+static void leave_to_arena(void *, void *)
 {
-	(void)memory;
-	(void)arena;
 }
 
 struct shk_regex *shk_regex_compile(struct shk_sv pattern, struct shk_arena *arena)

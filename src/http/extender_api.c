@@ -60,13 +60,12 @@ static const struct shk_extender_args *read_args(struct shk_exchange *x)
 }
 
 /* answer: whether the wait for binds ended well does not matter. */
-static void finish_filter(struct shk_exchange *x, struct shk_answer *answer)
+static void finish_filter(struct shk_exchange *x, struct shk_answer *)
 {
 	struct shk_buf *out = shk_reply_json(x, 200);
 	const struct shk_extender_args *args = read_args(x);
 	struct shk_filter_result result;
 
-	(void)answer;
 	if (args) {
 		shk_service_filter(x->service, args, &x->arena, &result);
 		shk_filter_result_encode(&result, out);

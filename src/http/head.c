@@ -74,12 +74,11 @@ struct collector {
 	size_t capacity;
 };
 
-static enum MHD_Result collect_header(void *context, enum MHD_ValueKind kind, const char *name,
+static enum MHD_Result collect_header(void *context, enum MHD_ValueKind, const char *name,
 				      const char *value)
 {
 	struct collector *collector = context;
 
-	(void)kind; /* only headers were requested */
 	assert(collector->n < collector->capacity);
 	if (!name || !value)
 		return MHD_NO;

@@ -77,12 +77,11 @@ static void add_headers(struct MHD_Response *response, const struct shk_exchange
 }
 
 /* What was said before has been taken. */
-static ssize_t go_on(void *context, uint64_t position, char *room, size_t size)
+static ssize_t go_on(void *context, uint64_t, char *room, size_t size)
 {
 	struct shk_exchange *x = context;
 	struct shk_buf *out = &x->reply.body;
 
-	(void)position;
 	shk_buf_clear(out);
 	if (shk_service_is_standby(x->service) || !shk_follower_speak(x->follower, out) ||
 	    out->len > size)

@@ -217,11 +217,10 @@ static struct shk_certs *certs_in_force(struct shk_tls *tls)
 
 /* GnuTLS decides what is passed. NOLINTNEXTLINE(readability-function-size) */
 static int on_handshake(gnutls_session_t session, unsigned type, unsigned when, unsigned incoming,
-			const gnutls_datum_t *message)
+			const gnutls_datum_t *)
 {
 	struct shk_tls_part *part = gnutls_session_get_ptr(session);
 
-	(void)message;
 	if (type == GNUTLS_HANDSHAKE_CLIENT_HELLO)
 		shk_conn_begin_handshake(part->conn);
 	if (type == GNUTLS_HANDSHAKE_FINISHED && when == GNUTLS_HOOK_POST && incoming &&
@@ -255,18 +254,10 @@ void shk_tls_begin(struct shk_tls *tls, struct shk_conn *conn, gnutls_session_t 
 
 /* GnuTLS decides what is passed.
  * NOLINTBEGIN(readability-function-size, readability-non-const-parameter) */
-int shk_tls_no_certificate(gnutls_session_t session, const gnutls_datum_t *issuers, int n_issuers,
-			   const gnutls_pk_algorithm_t *algorithms, int n_algorithms,
-			   gnutls_pcert_st **ret_chain, unsigned *ret_n, gnutls_privkey_t *ret_key)
+int shk_tls_no_certificate(gnutls_session_t, const gnutls_datum_t *, int,
+			   const gnutls_pk_algorithm_t *, int, gnutls_pcert_st **, unsigned *,
+			   gnutls_privkey_t *)
 {
-	(void)session;
-	(void)issuers;
-	(void)n_issuers;
-	(void)algorithms;
-	(void)n_algorithms;
-	(void)ret_chain;
-	(void)ret_n;
-	(void)ret_key;
 	return -1;
 }
 /* NOLINTEND(readability-function-size, readability-non-const-parameter) */

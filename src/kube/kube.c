@@ -92,13 +92,11 @@ void shk_kube_health(struct shk_kube *kube, struct shk_kube_health *ret_health)
 /* --- sockets --------------------------------------------------------------------------------- */
 
 /* libcurl tells what it waits for, so that a turn costs nothing for a transfer that is quiet. */
-static int listen_to(CURL *easy, curl_socket_t socket, int what, void *context, void *ignored)
+static int listen_to(CURL *, curl_socket_t socket, int what, void *context, void *)
 {
 	const struct client *client = context;
 	struct epoll_event event = {.data.fd = socket};
 
-	(void)easy;
-	(void)ignored;
 	if (what == CURL_POLL_REMOVE) {
 		(void)epoll_ctl(client->sockets, EPOLL_CTL_DEL, socket, NULL);
 		return 0;

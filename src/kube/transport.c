@@ -86,11 +86,8 @@ static const struct {
 
 /* A path that is dead without a word is given up after two unanswered keepalives, and not after the
  * nine of the kernel. */
-static int limit_patience(void *context, curl_socket_t socket, curlsocktype purpose)
+static int limit_patience(void *, [[maybe_unused]] curl_socket_t socket, curlsocktype)
 {
-	(void)context;
-	(void)purpose;
-	(void)socket;
 #ifdef TCP_USER_TIMEOUT /* not on macOS, where the CLI's requests have their own timeouts */
 	const unsigned ms = 8000;
 

@@ -259,9 +259,8 @@ static enum shk_status fold_row(struct shk_ledger *ledger, struct shk_stmt *row,
 	return status == SHK_OK ? keep_record(ledger, row, err) : status;
 }
 
-static enum shk_status prefetch_record(void *ledger, struct shk_stmt *row, struct shk_error *err)
+static enum shk_status prefetch_record(void *ledger, struct shk_stmt *row, struct shk_error *)
 {
-	(void)err;
 	shk_ledger_record_prefetch(ledger, row);
 	return SHK_OK;
 }

@@ -92,9 +92,8 @@ static void infer_resources(struct shk_alloc *alloc, struct shk_arena *arena)
 }
 
 /* Subtracting the old rows, instead of hashing the new ones afresh, keeps tampering detectable. */
-static enum shk_status subtract_row(void *context, struct shk_stmt *row, struct shk_error *err)
+static enum shk_status subtract_row(void *context, struct shk_stmt *row, struct shk_error *)
 {
-	(void)err;
 	shk_ledger_state_row(context, SHK_STATE_ALLOCATIONS, row, -1);
 	return SHK_OK;
 }

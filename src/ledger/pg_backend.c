@@ -37,10 +37,9 @@ static enum shk_status check_schema(struct shk_ledger *ledger, struct shk_error 
 	return status;
 }
 
-static enum shk_status check(struct shk_ledger *ledger, size_t step, bool *ret_done,
+static enum shk_status check(struct shk_ledger *ledger, size_t, bool *ret_done,
 			     struct shk_error *err)
 {
-	(void)step;
 	*ret_done = true;
 	return check_schema(ledger, err);
 }

@@ -68,12 +68,9 @@ static enum shk_status exec(void *connection, const char *sql, struct shk_error 
 }
 
 /* A SQLite authorizer that clears *is_cached if the statement uses any but the state tables. */
-static int note_table(void *is_cached, int action, const char *table, const char *column,
-		      const char *database, const char *trigger)
+static int note_table(void *is_cached, int action, const char *table, const char *, const char *,
+		      const char *)
 {
-	(void)column;
-	(void)database;
-	(void)trigger;
 	if ((action == SQLITE_READ || action == SQLITE_INSERT || action == SQLITE_UPDATE ||
 	     action == SQLITE_DELETE) &&
 	    !shk_ledger_is_state_table(table))

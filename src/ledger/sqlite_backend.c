@@ -203,30 +203,24 @@ static enum shk_status update_tables(struct shk_ledger *ledger, int version, boo
 	return status || is_small ? status : check_state_tables(ledger->db, err);
 }
 
-static int authorize(void *context, int action, const char *a, const char *b, const char *c,
-		     const char *d)
+static int authorize(void *context, int action, const char *, const char *, const char *,
+		     const char *)
 {
 	static const int allowed[] = {SQLITE_SELECT,  SQLITE_READ,   SQLITE_INSERT,
 				      SQLITE_UPDATE,  SQLITE_DELETE, SQLITE_TRANSACTION,
 				      SQLITE_FUNCTION};
 	const struct shk_ledger *ledger = context;
 
-	(void)a;
-	(void)b;
-	(void)c;
-	(void)d;
 	for (size_t i = 0; i < sizeof(allowed) / sizeof(allowed[0]); i++)
 		if (allowed[i] == action)
 			return SQLITE_OK;
 	return ledger->privileged ? SQLITE_OK : SQLITE_DENY;
 }
 
-static int note_wal(void *context, sqlite3 *db, const char *schema, int frames)
+static int note_wal(void *context, sqlite3 *, const char *, int frames)
 {
 	struct shk_ledger *ledger = context;
 
-	(void)db;
-	(void)schema;
 	ledger->wal_frames = frames;
 	return SQLITE_OK;
 }
@@ -265,13 +259,12 @@ static enum shk_status create_tables(struct shk_ledger *ledger, struct shk_error
 	return status ? status : shk_ledger_schema_stamp(ledger->db, schema, err);
 }
 
-static enum shk_status enter(struct shk_ledger *ledger, const struct shk_ledger_options *options,
+static enum shk_status enter(struct shk_ledger *ledger, const struct shk_ledger_options *,
 			     struct shk_ledger_format *found, struct shk_error *err)
 {
 	int64_t pages = 0;
 	enum shk_status status = connect_file(ledger, err);
 
-	(void)options;
 	ledger->store = (struct shk_db){&shk_sqlite_driver, ledger->db};
 	/* The migration of a source stays in memory. */
 	if (status == SHK_OK && ledger->is_source)

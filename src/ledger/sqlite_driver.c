@@ -118,13 +118,13 @@ static enum shk_status rollback(void *db, struct shk_error *err)
 	return sqlite3_get_autocommit(db) ? SHK_OK : exec(db, "ROLLBACK", err);
 }
 
-static enum shk_status prepare(void *db, const char *sql, enum shk_stmt_mode mode,
+/* The mode does not matter, because every SQLite statement is a direct cursor. */
+static enum shk_status prepare(void *db, const char *sql, enum shk_stmt_mode,
 			       struct shk_stmt *ret_stmt, struct shk_error *err)
 {
 	sqlite3_stmt *stmt = NULL;
 	int rc = sqlite3_prepare_v3(db, sql, -1, SQLITE_PREPARE_PERSISTENT, &stmt, NULL);
 
-	(void)mode; /* every SQLite statement is a direct cursor */
 	if (rc != SQLITE_OK)
 		return shk_ledger_sql_error(db, rc, err);
 	*ret_stmt = (struct shk_stmt){&shk_sqlite_driver, stmt};

@@ -95,12 +95,11 @@ static enum shk_status scan_row(struct shk_ledger_verify *verify, struct shk_stm
 	return verify->table == SHK_STATE_ALLOCATIONS ? compare_alloc(verify, stmt, err) : SHK_OK;
 }
 
-static enum shk_status prefetch_row(void *context, struct shk_stmt *stmt, struct shk_error *err)
+static enum shk_status prefetch_row(void *context, struct shk_stmt *stmt, struct shk_error *)
 {
 	struct shk_ledger_verify *verify = context;
 	int64_t seq = 0;
 
-	(void)err;
 	if (shk_ledger_state_tables[verify->table].kind)
 		seq = shk_column_int(stmt, 2);
 	else if (verify->table == SHK_STATE_ALLOCATIONS)

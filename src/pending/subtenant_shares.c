@@ -10,10 +10,8 @@ void subtenant_shares_init(struct subtenant_shares *shares, const struct shk_vie
 	shk_map_init(&shares->index, arena, 0);
 }
 
-static bool pays_always(void *context, const struct shk_device_request *request)
+static bool pays_always(void *, const struct shk_device_request *)
 {
-	(void)context;
-	(void)request;
 	return true;
 }
 

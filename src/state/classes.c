@@ -205,13 +205,10 @@ bool shk_classes_are_due(const struct shk_state *state, int64_t now_s)
 }
 
 /* Everybody who holds something, as it is the time that has changed. */
-enum shk_status shk_classes_run(struct shk_step *step, struct shk_command *command,
-				struct shk_error *err)
+enum shk_status shk_classes_run(struct shk_step *step, struct shk_command *, struct shk_error *)
 {
 	const struct shk_books *books = &step->world.next->books;
 
-	(void)command;
-	(void)err;
 	for (size_t i = 0; i < books->n_tenants; i++)
 		shk_world_unclassed(&step->world, books->tenants[i].name);
 	step->state->classes_looked_s = step->env->now_s;

@@ -16,12 +16,10 @@ static enum shk_status note_backup(struct shk_step *step, struct shk_command *co
 	return shk_step_audit(step, command, &row, err);
 }
 
-static enum shk_status fold(struct shk_step *step, struct shk_command *command,
-			    struct shk_error *err)
+static enum shk_status fold(struct shk_step *step, struct shk_command *, struct shk_error *err)
 {
 	int64_t keep_ms = step->world.next->policy->policy.ledger_keep_ms;
 
-	(void)command;
 	return shk_ledger_expire(step->env->ledger, keep_ms / 1000, ROWS_FOLDED, err);
 }
 
@@ -32,11 +30,8 @@ static enum shk_status add_activity(struct shk_step *step, struct shk_command *c
 				       command->activity.n, err);
 }
 
-static enum shk_status refuse(struct shk_step *step, struct shk_command *command,
-			      struct shk_error *err)
+static enum shk_status refuse(struct shk_step *, struct shk_command *command, struct shk_error *)
 {
-	(void)step;
-	(void)err;
 	shk_command_fail(command, SHK_E_UNAVAILABLE, "not a command of the state thread");
 	return SHK_OK;
 }

@@ -34,11 +34,10 @@ struct loader {
 };
 
 static enum shk_status load_row(void *context, const struct shk_ledger_audit_head *head,
-				bool *ret_is_done, struct shk_error *err)
+				bool *ret_is_done, struct shk_error *)
 {
 	struct loader *loader = context;
 
-	(void)err;
 	if (!loader->has_clock) /* the newest row stands in for it */
 		loader->since_s = shk_world_expire_cooldowns(loader->world, head->ts);
 	loader->has_clock = true;

@@ -218,13 +218,11 @@ static void write_node(struct shk_step *step, struct shk_command *command, const
 	shk_report_node(shk_view_node(view, name), &json, NULL);
 }
 
-enum shk_status shk_node_run(struct shk_step *step, struct shk_command *command,
-			     struct shk_error *err)
+enum shk_status shk_node_run(struct shk_step *step, struct shk_command *command, struct shk_error *)
 {
 	const struct shk_node_facts *facts = &command->node;
 	struct shk_facts_object *object = shk_facts_object_new(facts);
 
-	(void)err; /* nodes are the cluster's: nothing of them is in the ledger */
 	command->result.created = shk_edition_node_index(step->world.next, facts->name) < 0;
 	command->changed = true;
 	shk_world_nodes(&step->world, &object, 1);

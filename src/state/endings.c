@@ -34,9 +34,8 @@ void shk_ending_expect(struct shk_step *step, const char *uid, enum shk_end_reas
 }
 
 enum shk_status shk_evicting_run(struct shk_step *step, struct shk_command *command,
-				 struct shk_error *err)
+				 struct shk_error *)
 {
-	(void)err;
 	shk_ending_expect(step, command->release.uid, command->release.end_reason);
 	return SHK_OK;
 }

@@ -173,11 +173,10 @@ static void end_draft(struct shk_step *step, const struct draft *draft)
 /* --- one delivery ---------------------------------------------------------------------------- */
 
 static enum shk_status take_small(struct shk_step *step, const struct shk_fact *facts, size_t n,
-				  struct shk_error *err)
+				  struct shk_error *)
 {
 	struct draft draft;
 
-	(void)err;
 	begin_draft(step, n, &draft);
 	for (size_t i = 0; i < n; i++)
 		small_fact(&draft, &facts[i]);
@@ -186,33 +185,29 @@ static enum shk_status take_small(struct shk_step *step, const struct shk_fact *
 }
 
 static enum shk_status take_nodes(struct shk_step *step, const struct shk_fact *facts, size_t n,
-				  struct shk_error *err)
+				  struct shk_error *)
 {
-	(void)err;
 	shk_nodes_take(step, facts, n);
 	return SHK_OK;
 }
 
 static enum shk_status take_doors(struct shk_step *step, const struct shk_fact *facts, size_t n,
-				  struct shk_error *err)
+				  struct shk_error *)
 {
-	(void)err;
 	shk_doors_take(step, facts, n);
 	return SHK_OK;
 }
 
 static enum shk_status take_budgets(struct shk_step *step, const struct shk_fact *facts, size_t n,
-				    struct shk_error *err)
+				    struct shk_error *)
 {
-	(void)err;
 	shk_budgets_take(step, facts, n);
 	return SHK_OK;
 }
 
 static enum shk_status take_pod_groups(struct shk_step *step, const struct shk_fact *facts,
-				       size_t n, struct shk_error *err)
+				       size_t n, struct shk_error *)
 {
-	(void)err;
 	for (size_t i = 0; i < n; i++) {
 		const struct shk_listed *listed = &facts[i].listed;
 		struct shk_native_group group = facts[i].native_group;
@@ -232,9 +227,8 @@ static enum shk_status take_pod_groups(struct shk_step *step, const struct shk_f
 }
 
 static enum shk_status take_jobs(struct shk_step *step, const struct shk_fact *facts, size_t n,
-				 struct shk_error *err)
+				 struct shk_error *)
 {
-	(void)err;
 	for (size_t i = 0; i < n; i++) {
 		if (facts[i].op == SHK_FACT_LISTED)
 			shk_world_jobs_keep(&step->world, facts[i].listed.keys, facts[i].listed.n,
@@ -257,9 +251,8 @@ static void put_storage(struct shk_step *step, const struct shk_storage *object)
 }
 
 static enum shk_status take_storage(struct shk_step *step, const struct shk_fact *facts, size_t n,
-				    struct shk_error *err)
+				    struct shk_error *)
 {
-	(void)err;
 	for (size_t i = 0; i < n; i++) {
 		const struct shk_listed *listed = &facts[i].listed;
 		enum shk_storage_kind kind = shk_kube_storage_kind(facts[i].kind);

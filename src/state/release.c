@@ -44,11 +44,10 @@ static const char *is_no_ghost(const struct shk_step *step, const struct shk_all
 }
 
 static enum shk_status free_place(struct shk_step *step, const struct shk_alloc *row,
-				  const struct shk_release_input *input, struct shk_error *err)
+				  const struct shk_release_input *, struct shk_error *err)
 {
 	const struct shk_binding *binding = binding_of(step, row->uid);
 
-	(void)input;
 	if (binding)
 		shk_bind_refuse(step, &(struct shk_bind_ask){.args = &binding->args},
 				SHK_BIND_API_UNCERTAIN);

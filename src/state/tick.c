@@ -126,12 +126,10 @@ static void end_bars(struct shk_step *step)
 	}
 }
 
-enum shk_status shk_tick_run(struct shk_step *step, struct shk_command *command,
-			     struct shk_error *err)
+enum shk_status shk_tick_run(struct shk_step *step, struct shk_command *, struct shk_error *err)
 {
 	enum shk_status status;
 
-	(void)command;
 	become_ready(step);
 	shk_bindings_tick(step);
 	shk_nodes_tick(step);

@@ -136,13 +136,12 @@ void write_text(const struct field *field, const void *source, const void *defau
 		shk_json_string(json, field->key, *text);
 }
 
-static void write_texts(const struct field *field, const void *source, const void *defaults,
+static void write_texts(const struct field *field, const void *source, const void *,
 			struct shk_json *json)
 {
 	const char *const *const *texts = value_at(source, field->offset);
 	const size_t *n = value_at(source, field->count);
 
-	(void)defaults;
 	if (*n > 0)
 		put_texts(*texts, *n, json, field->key);
 }
@@ -175,13 +174,12 @@ static void write_duration(const struct field *field, const void *source, const 
 		shk_json_string(json, field->key, shk_duration_print(*ms, text, sizeof text));
 }
 
-static void write_word(const struct field *field, const void *source, const void *defaults,
+static void write_word(const struct field *field, const void *source, const void *,
 		       struct shk_json *json)
 {
 	const struct words *words = field->rule;
 	const unsigned *value = value_at(source, field->offset);
 
-	(void)defaults;
 	for (size_t i = 0; i < words->n; i++) {
 		if (words->items[i].value == *value)
 			shk_json_string(json, field->key, words->items[i].text);
@@ -197,32 +195,29 @@ static void write_level(const struct field *field, const void *source, const voi
 		shk_json_string(json, field->key, shk_level_name(*level));
 }
 
-void write_selector(const struct field *field, const void *source, const void *defaults,
+void write_selector(const struct field *field, const void *source, const void *,
 		    struct shk_json *json)
 {
 	const struct shk_selector *selector = value_at(source, field->offset);
 
-	(void)defaults;
 	if (selector->n > 0)
 		put_selector(selector, json, field->key);
 }
 
-void write_counts(const struct field *field, const void *source, const void *defaults,
+void write_counts(const struct field *field, const void *source, const void *,
 		  struct shk_json *json)
 {
 	const struct shk_vector *counts = value_at(source, field->offset);
 
-	(void)defaults;
 	if (counts->n > 0)
 		put_layout_resources(counts, json, field->key);
 }
 
-static void write_quota(const struct field *field, const void *source, const void *defaults,
+static void write_quota(const struct field *field, const void *source, const void *,
 			struct shk_json *json)
 {
 	const struct shk_tenant *tenant = source;
 
-	(void)defaults;
 	if (tenant->n_quota == 0)
 		return;
 	shk_json_object(json, field->key);

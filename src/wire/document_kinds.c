@@ -37,11 +37,9 @@ static const struct field meta_fields[] = {
 
 const struct shape document_meta_shape = {SHAPE_FIELDS(meta_fields), .is_closed = true};
 
-enum shk_status read_api_version(const struct spot *spot, const struct field *field,
-				 const json_t *value, void *target)
+enum shk_status read_api_version(const struct spot *spot, const struct field *, const json_t *value,
+				 void *)
 {
-	(void)field; /* nothing is stored */
-	(void)target;
 	if (!shk_str_equals(json_string_value(value), DOCUMENT_API_VERSION))
 		return spot_fail(spot, "not " DOCUMENT_API_VERSION);
 	return SHK_OK;
@@ -95,12 +93,11 @@ static enum shk_status read_preempts(const struct spot *spot, const struct field
 	return read_texts(spot, field, value, target);
 }
 
-static void write_preempts(const struct field *field, const void *source, const void *defaults,
+static void write_preempts(const struct field *field, const void *source, const void *,
 			   struct shk_json *json)
 {
 	const struct shk_band *band = source;
 
-	(void)defaults;
 	if (band->lists_preempts)
 		put_texts(band->preempts, band->n_preempts, json, field->key);
 }
@@ -331,32 +328,29 @@ static enum shk_status read_grant_parts(const struct spot *spot, const struct fi
 	return status;
 }
 
-static void write_guaranteed(const struct field *field, const void *source, const void *defaults,
+static void write_guaranteed(const struct field *field, const void *source, const void *,
 			     struct shk_json *json)
 {
 	const struct shk_grant *grant = source;
 
-	(void)defaults;
 	if (grant->has_guaranteed)
 		shk_json_parts_exact(json, field->key, grant->guaranteed);
 }
 
-static void write_ceiling(const struct field *field, const void *source, const void *defaults,
+static void write_ceiling(const struct field *field, const void *source, const void *,
 			  struct shk_json *json)
 {
 	const struct shk_grant *grant = source;
 
-	(void)defaults;
 	if (!grant->has_guaranteed || grant->ceiling != grant->guaranteed)
 		shk_json_parts_exact(json, field->key, grant->ceiling);
 }
 
-static void write_until(const struct field *field, const void *source, const void *defaults,
+static void write_until(const struct field *field, const void *source, const void *,
 			struct shk_json *json)
 {
 	const struct shk_grant *grant = source;
 
-	(void)defaults;
 	shk_json_time(json, field->key, grant->until_s);
 }
 

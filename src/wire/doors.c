@@ -34,12 +34,11 @@ static enum shk_status read_namespaces(const struct spot *spot, const struct fie
 	return json_object_size(value) > 0 ? read_selector(spot, field, value, target) : SHK_OK;
 }
 
-static enum shk_status read_narrowing(const struct spot *spot, const struct field *field,
+static enum shk_status read_narrowing(const struct spot *, const struct field *field,
 				      const json_t *value, void *target)
 {
 	bool *is_narrowed = field_at(field, target);
 
-	(void)spot;
 	*is_narrowed = *is_narrowed || json_object_size(value) + json_array_size(value) > 0;
 	return SHK_OK;
 }
@@ -71,10 +70,9 @@ static void parse_schedulers(const char *expression, struct shk_arena *arena,
 	json_decref(documents);
 }
 
-static enum shk_status read_variables(const struct spot *spot, const struct field *field,
+static enum shk_status read_variables(const struct spot *spot, const struct field *,
 				      const json_t *value, void *target)
 {
-	(void)field;
 	for (size_t i = 0; i < json_array_size(value); i++) {
 		const json_t *variable = json_array_get(value, i);
 

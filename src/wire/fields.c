@@ -460,23 +460,17 @@ enum shk_status read_labels(const struct spot *spot, const struct field *field, 
 			  field_at(field, target));
 }
 
-enum shk_status read_raw(const struct spot *spot, const struct field *field, const json_t *value,
+enum shk_status read_raw(const struct spot *, const struct field *field, const json_t *value,
 			 void *target)
 {
 	const json_t **raw = field_at(field, target);
 
-	(void)spot; /* nothing can fail */
 	*raw = value;
 	return SHK_OK;
 }
 
-enum shk_status read_ignored(const struct spot *spot, const struct field *field,
-			     const json_t *value, void *target)
+enum shk_status read_ignored(const struct spot *, const struct field *, const json_t *, void *)
 {
-	(void)spot; /* nothing is read */
-	(void)field;
-	(void)value;
-	(void)target;
 	return SHK_OK;
 }
 

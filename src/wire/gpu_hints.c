@@ -94,9 +94,8 @@ static bool names_some_gpu(const char *key, const char *value)
 }
 
 /* KAI and Run:ai label a shared GPU's pods and its reservation pod; KubeShare requests by label. */
-static bool is_sharing_label(const char *key, const char *value)
+static bool is_sharing_label(const char *key, const char *)
 {
-	(void)value;
 	return shk_str_starts(key, "runai-gpu-group") || shk_str_starts(key, "sharedgpu/");
 }
 

@@ -72,12 +72,11 @@ static enum shk_status read_layouts(const struct spot *spot, const struct field 
 	return SHK_OK;
 }
 
-static void write_layouts(const struct field *field, const void *source, const void *defaults,
+static void write_layouts(const struct field *field, const void *source, const void *,
 			  struct shk_json *json)
 {
 	const struct shk_mig_pool *pool = source;
 
-	(void)defaults;
 	shk_json_object(json, field->key);
 	for (size_t i = 0; i < pool->n_layouts; i++)
 		put_layout_resources(&pool->layouts[i].resources, json, pool->layouts[i].name);

@@ -19,13 +19,11 @@ static enum shk_status read_priority(const struct spot *spot, const struct field
 	return read_int(spot, field, value, target);
 }
 
-static enum shk_status read_presence(const struct spot *spot, const struct field *field,
-				     const json_t *value, void *target)
+static enum shk_status read_presence(const struct spot *, const struct field *field, const json_t *,
+				     void *target)
 {
 	bool *is_present = field_at(field, target);
 
-	(void)spot; /* whatever it is, it is there */
-	(void)value;
 	*is_present = true;
 	return SHK_OK;
 }
@@ -36,13 +34,12 @@ static const char *const device_errors[] = {
     "device",   "Device Plugin",       "rpc error",
     "endpoint", "allocation response", "allocated less resources"};
 
-static enum shk_status read_blame(const struct spot *spot, const struct field *field,
+static enum shk_status read_blame(const struct spot *, const struct field *field,
 				  const json_t *value, void *target)
 {
 	const char *message = json_string_value(value);
 	bool *blames_devices = field_at(field, target);
 
-	(void)spot;
 	for (size_t i = 0; message && i < sizeof device_errors / sizeof device_errors[0]; i++)
 		*blames_devices = *blames_devices || strstr(message, device_errors[i]);
 	return SHK_OK;
@@ -217,12 +214,11 @@ static const struct field device_claim_fields[] = {
 static const struct shape device_claim_shape = {SHAPE_FIELDS(device_claim_fields)};
 
 /* Only bills use it, so a malformed time does not make the pod unreadable. */
-static enum shk_status read_finish(const struct spot *spot, const struct field *field,
+static enum shk_status read_finish(const struct spot *, const struct field *field,
 				   const json_t *value, void *target)
 {
 	int64_t *finished_s = field_at(field, target);
 
-	(void)spot;
 	*finished_s = time_or_zero(value);
 	return SHK_OK;
 }

@@ -457,11 +457,9 @@ static const struct field meta_fields[] = {
 
 static const struct shape meta_shape = {SHAPE_FIELDS(meta_fields), .is_closed = true};
 
-static enum shk_status read_policy_kind(const struct spot *spot, const struct field *field,
-					const json_t *value, void *target)
+static enum shk_status read_policy_kind(const struct spot *spot, const struct field *,
+					const json_t *value, void *)
 {
-	(void)field; /* nothing is stored */
-	(void)target;
 	if (!shk_str_equals(json_string_value(value), "Policy"))
 		return spot_fail(spot, "not Policy");
 	return SHK_OK;

@@ -154,11 +154,8 @@ static size_t take_blocks(struct splitter *s, struct shk_sv bytes, bool *ret_end
 	return at;
 }
 #else
-static size_t take_blocks(struct splitter *s, struct shk_sv bytes, bool *ret_end)
+static size_t take_blocks(struct splitter *, struct shk_sv, bool *)
 {
-	(void)s;
-	(void)bytes;
-	(void)ret_end;
 	return 0;
 }
 #endif

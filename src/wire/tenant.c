@@ -285,12 +285,11 @@ static enum shk_status read_budget(const struct spot *spot, const struct field *
 	return status;
 }
 
-static void write_budget(const struct field *field, const void *source, const void *defaults,
+static void write_budget(const struct field *field, const void *source, const void *,
 			 struct shk_json *json)
 {
 	const struct shk_allowance *budget = &((const struct shk_tenant *)source)->budget;
 
-	(void)defaults;
 	if (budget->period == SHK_CALENDAR_NONE)
 		return;
 	shk_json_object(json, field->key);
@@ -302,12 +301,11 @@ static void write_budget(const struct field *field, const void *source, const vo
 	shk_json_object_end(json);
 }
 
-static void write_people(const struct field *field, const void *source, const void *defaults,
+static void write_people(const struct field *field, const void *source, const void *,
 			 struct shk_json *json)
 {
 	const struct shk_people *people = (const void *)((const char *)source + field->offset);
 
-	(void)defaults;
 	if (people->n_groups + people->n_users == 0)
 		return;
 	shk_json_object(json, field->key);
@@ -318,32 +316,29 @@ static void write_people(const struct field *field, const void *source, const vo
 	shk_json_object_end(json);
 }
 
-static void write_domain(const struct field *field, const void *source, const void *defaults,
+static void write_domain(const struct field *field, const void *source, const void *,
 			 struct shk_json *json)
 {
 	const struct shk_tenant *tenant = source;
 
-	(void)defaults;
 	if (tenant->domain_stated)
 		shk_json_string(json, field->key, tenant->domain);
 }
 
-static void write_max_priority(const struct field *field, const void *source, const void *defaults,
+static void write_max_priority(const struct field *field, const void *source, const void *,
 			       struct shk_json *json)
 {
 	const struct shk_tenant *tenant = source;
 
-	(void)defaults;
 	if (tenant->has_max_priority)
 		shk_json_int(json, field->key, tenant->max_priority);
 }
 
-static void write_weight(const struct field *field, const void *source, const void *defaults,
+static void write_weight(const struct field *field, const void *source, const void *,
 			 struct shk_json *json)
 {
 	const struct shk_tenant *tenant = source;
 
-	(void)defaults;
 	if (tenant->weight_micro > 0)
 		put_micro(tenant->weight_micro, json, field->key);
 }
@@ -508,12 +503,11 @@ static void put_subtenant(const struct shk_subtenant_rule *rule, struct shk_json
 	shk_json_object_end(json);
 }
 
-static void write_subtenants(const struct field *field, const void *source, const void *defaults,
+static void write_subtenants(const struct field *field, const void *source, const void *,
 			     struct shk_json *json)
 {
 	const struct shk_subtenancy *all = &((const struct shk_tenant *)source)->subtenants;
 
-	(void)defaults;
 	if (all->by == SHK_SUBTENANTS_NONE)
 		return;
 	shk_json_object(json, field->key);
@@ -589,11 +583,10 @@ static const struct field tenant_fields[] = {
      .rule = &subtenants_shape},
 };
 
-static enum shk_status finish_tenant(const struct spot *spec, void *target)
+static enum shk_status finish_tenant(const struct spot *, void *target)
 {
 	struct shk_tenant *tenant = target;
 
-	(void)spec; /* nothing in a tenant contradicts itself */
 	tenant->domain_stated = tenant->domain != NULL;
 	if (!tenant->domain)
 		tenant->domain = tenant->name;

@@ -136,10 +136,8 @@ static void open_mixed_site(struct qsim *sim, size_t n_tenants)
 	qsim_publish(sim);
 }
 
-static struct shk_attempts no_attempts(void *context, const char *uid)
+static struct shk_attempts no_attempts(void *, const char *)
 {
-	(void)context;
-	(void)uid;
 	return (struct shk_attempts){0};
 }
 

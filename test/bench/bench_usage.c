@@ -83,9 +83,8 @@ static void fill(struct shk_ledger *ledger)
 	}
 }
 
-static void ignore(struct shk_answer *answer)
+static void ignore(struct shk_answer *)
 {
-	(void)answer;
 }
 
 /* The state thread takes binds between any two slices. */

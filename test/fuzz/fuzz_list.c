@@ -11,12 +11,11 @@ struct taken {
 	bool all_sound;
 };
 
-static enum shk_status take(void *context, const struct shk_sifted *item, struct shk_error *err)
+static enum shk_status take(void *context, const struct shk_sifted *item, struct shk_error *)
 {
 	struct taken *taken = context;
 	struct shk_error unused;
 
-	(void)err;
 	expect(item->text.len > 0);
 	taken->all_sound &= shk_scan(item->text, &shk_scan_object, &unused) != SHK_E_INPUT;
 	shk_buf_add(&taken->items, item->text.data, item->text.len);

@@ -206,12 +206,11 @@ static int fault_truncate(sqlite3_file *file, sqlite3_int64 size)
 }
 
 /* The disk isn't synced: nothing here survives the machine that runs the test. */
-static int fault_sync(sqlite3_file *file, int flags)
+static int fault_sync(sqlite3_file *file, int)
 {
 	struct tracked *tracked = ((struct fault_file *)file)->tracked;
 	int rc = happens(FAULT_SYNC);
 
-	(void)flags;
 	if (rc == SQLITE_OK && tracked)
 		settle(tracked);
 	return rc;
@@ -242,15 +241,13 @@ static int fault_control(sqlite3_file *file, int op, void *arg)
 	return real_of(file)->pMethods->xFileControl(real_of(file), op, arg);
 }
 
-static int fault_sector(sqlite3_file *file)
+static int fault_sector(sqlite3_file *)
 {
-	(void)file;
 	return SECTOR;
 }
 
-static int fault_traits(sqlite3_file *file)
+static int fault_traits(sqlite3_file *)
 {
-	(void)file;
 	return SQLITE_IOCAP_POWERSAFE_OVERWRITE;
 }
 
@@ -270,13 +267,12 @@ static const sqlite3_io_methods fault_methods = {
     .xDeviceCharacteristics = fault_traits,
 };
 
-static int fault_open(sqlite3_vfs *vfs, sqlite3_filename name, sqlite3_file *out, int flags,
+static int fault_open(sqlite3_vfs *, sqlite3_filename name, sqlite3_file *out, int flags,
 		      int *out_flags)
 {
 	struct fault_file *file = (struct fault_file *)out;
 	int rc = happens(FAULT_OPEN);
 
-	(void)vfs;
 	memset(file, 0, sizeof(*file));
 	file->real = (sqlite3_file *)(file + 1);
 	if (rc == SQLITE_OK)
@@ -289,11 +285,10 @@ static int fault_open(sqlite3_vfs *vfs, sqlite3_filename name, sqlite3_file *out
 	return SQLITE_OK;
 }
 
-static int fault_delete(sqlite3_vfs *vfs, const char *name, int sync)
+static int fault_delete(sqlite3_vfs *, const char *name, int sync)
 {
 	int rc = happens(FAULT_DELETE);
 
-	(void)vfs;
 	if (rc != SQLITE_OK)
 		return rc;
 	for (struct tracked *t = fault.tracked; t; t = t->next)

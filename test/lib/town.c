@@ -77,12 +77,11 @@ void town_label_int(struct town *town, struct town_node *node, const char *key, 
 	town_label(town, node, key, shk_arena_printf(&town->arena, "%lld", (long long)value));
 }
 
-void town_offer(struct town *town, struct town_node *node, const char *resource, int64_t capacity,
+void town_offer(struct town *, struct town_node *node, const char *resource, int64_t capacity,
 		int64_t allocatable)
 {
 	size_t at = 0;
 
-	(void)town;
 	while (at < node->facts.n_resources && strcmp(node->resources[at].resource, resource) != 0)
 		at++;
 	if (at == node->facts.n_resources)

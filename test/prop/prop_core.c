@@ -261,13 +261,12 @@ static void run_case(uint64_t seed, size_t *bound)
 
 static uint64_t current_seed;
 
-static void random_clusters_keep_the_rules(void **state)
+static void random_clusters_keep_the_rules(void **)
 {
 	uint64_t first = number_from("SHK_PROP_SEED", 1);
 	uint64_t n = number_from("SHK_PROP_CASES", 2000);
 	size_t bound = 0;
 
-	(void)state;
 	for (uint64_t seed = first; seed < first + n; seed++) {
 		current_seed = seed;
 		run_case(seed, &bound);
@@ -277,9 +276,8 @@ static void random_clusters_keep_the_rules(void **state)
 	assert_true(bound >= n);
 }
 
-static int say_seed(void **state)
+static int say_seed(void **)
 {
-	(void)state;
 	print_message("last seed: %llu\n", (unsigned long long)current_seed);
 	return 0;
 }

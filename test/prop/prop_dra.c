@@ -241,7 +241,7 @@ static void run_pods(struct town *towns, unsigned *dice)
 	}
 }
 
-static void both_routes_give_the_same_answers(void **state)
+static void both_routes_give_the_same_answers(void **)
 {
 	static const enum shk_reason expected[] = {SHK_FITS,
 						   SHK_REASON_SHARED_DISGUISED,
@@ -251,7 +251,6 @@ static void both_routes_give_the_same_answers(void **state)
 						   SHK_REASON_RECLAIM_NEEDED};
 	static struct town towns[ROUTES];
 
-	(void)state;
 	for (seed = 1; seed <= SEEDS; seed++) {
 		unsigned dice = ~seed;
 
@@ -266,11 +265,10 @@ static void both_routes_give_the_same_answers(void **state)
 }
 
 /* Each pod is charged a whole GPU, whether it takes all the memory by default or none. */
-static void a_gpu_without_shares_is_available_once(void **state)
+static void a_gpu_without_shares_is_available_once(void **)
 {
 	static struct town town;
 
-	(void)state;
 	for (int takes_all = 0; takes_all < 2; takes_all++) {
 		const struct shk_request_policies policies = {.memory_mib.default_amount =
 								  takes_all ? MEMORY_MIB : 0};

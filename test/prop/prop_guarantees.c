@@ -187,15 +187,13 @@ static void check_promise(bool isolates)
 	assert_true(scene.n_probes > (int)n_seeds * 10);
 }
 
-static void kept_gpus_can_be_used(void **state)
+static void kept_gpus_can_be_used(void **)
 {
-	(void)state;
 	check_promise(false);
 }
 
-static void kept_gpus_can_be_used_despite_isolation(void **state)
+static void kept_gpus_can_be_used_despite_isolation(void **)
 {
-	(void)state;
 	check_promise(true);
 }
 

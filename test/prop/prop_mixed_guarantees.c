@@ -451,15 +451,13 @@ static void check_scenes(bool is_recommended)
 	assert_true(scene.n_probes > (int)n_seeds && scene.n_refusals > (int)n_seeds);
 }
 
-static void recommended_quotas_hold_without_exception(void **state)
+static void recommended_quotas_hold_without_exception(void **)
 {
-	(void)state;
 	check_scenes(true);
 }
 
-static void overlapping_quotas_hold_but_for_last_resorts(void **state)
+static void overlapping_quotas_hold_but_for_last_resorts(void **)
 {
-	(void)state;
 	check_scenes(false);
 }
 

@@ -210,11 +210,10 @@ static bool try_pod(struct town *town, struct dice *dice, struct tally *tally, i
 	return false;
 }
 
-static void no_borrower_takes_an_unlent_guarantee(void **state)
+static void no_borrower_takes_an_unlent_guarantee(void **)
 {
 	int n_refused = 0;
 
-	(void)state;
 	for (uint64_t seed = 1; seed <= 500; seed++) {
 		struct dice dice = {seed * UINT64_C(0x9e3779b97f4a7c15)};
 		struct tally tally = {0};

@@ -186,22 +186,20 @@ static size_t run_case(uint64_t seed)
 
 static uint64_t current_seed;
 
-static void who_has_to_go_may_and_must(void **state)
+static void who_has_to_go_may_and_must(void **)
 {
 	uint64_t first = number_from("SHK_PROP_SEED", 1);
 	uint64_t n = number_from("SHK_PROP_CASES", 2000);
 	size_t n_cleared = 0;
 
-	(void)state;
 	for (current_seed = first; current_seed < first + n; current_seed++)
 		n_cleared += run_case(current_seed);
 	print_message("%llu cases, %zu places freed\n", (unsigned long long)n, n_cleared);
 	assert_true(n_cleared >= n / 2);
 }
 
-static int say_seed(void **state)
+static int say_seed(void **)
 {
-	(void)state;
 	print_message("last seed: %llu\n", (unsigned long long)current_seed);
 	return 0;
 }

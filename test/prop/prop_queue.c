@@ -329,7 +329,7 @@ static void play(struct history *history, uint64_t seed, enum qsim_fault fault)
 
 /* --- the tests ------------------------------------------------------------------------------ */
 
-static void every_property_holds(void **state)
+static void every_property_holds(void **)
 {
 	uint64_t first = number_from("SHK_PROP_SEED", 1);
 	uint64_t n = (number_from("SHK_PROP_CASES", 2000) + 199) / 200; /* a history is long */
@@ -338,7 +338,6 @@ static void every_property_holds(void **state)
 	int64_t n_lapsed = 0;
 	struct history history;
 
-	(void)state;
 	for (uint64_t seed = first; seed < first + n; seed++) {
 		play(&history, seed, QSIM_NO_FAULT);
 		for (unsigned i = 0; i < PROPERTIES; i++) {
@@ -369,9 +368,8 @@ static bool is_caught(enum qsim_fault fault, enum property property)
 	return false;
 }
 
-static void planted_faults_are_caught(void **state)
+static void planted_faults_are_caught(void **)
 {
-	(void)state;
 	assert_true(is_caught(QSIM_FAULT_NO_CHECKS, QUOTA));
 	assert_true(is_caught(QSIM_FAULT_NO_CHECKS, ISOLATION));
 	assert_true(is_caught(QSIM_FAULT_NO_WITHHOLD, ENTITLED_FIRST));

@@ -171,14 +171,13 @@ static bool evictions_stop(uint64_t seed, bool escalates, struct counts *counts)
 
 /* --- the tests ------------------------------------------------------------------------------ */
 
-static void nothing_is_evicted_in_circles(void **state)
+static void nothing_is_evicted_in_circles(void **)
 {
 	uint64_t first = number_from("SHK_PROP_SEED", 1);
 	uint64_t n = (number_from("SHK_PROP_CASES", 2000) + 99) / 100; /* a history is long */
 	struct counts counts = {0};
 	size_t n_broken = 0;
 
-	(void)state;
 	for (uint64_t seed = first; seed < first + n; seed++) {
 		if (evictions_stop(seed, false, &counts))
 			continue;
@@ -192,12 +191,11 @@ static void nothing_is_evicted_in_circles(void **state)
 	assert_true(n < 20 || (counts.n_groups > 0 && counts.n_for_groups > 0));
 }
 
-static void a_planted_circle_is_caught(void **state)
+static void a_planted_circle_is_caught(void **)
 {
 	struct counts counts = {0};
 	uint64_t seed = 1;
 
-	(void)state;
 	while (seed <= 50 && evictions_stop(seed, true, &counts))
 		seed++;
 	assert_in_range(seed, 1, 50);

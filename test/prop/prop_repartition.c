@@ -54,16 +54,14 @@ static int alternate(unsigned seed, int burst_nodes)
 	return sim.n_changes;
 }
 
-static void large_bursts_respect_min_dwell(void **state)
+static void large_bursts_respect_min_dwell(void **)
 {
-	(void)state;
 	for (unsigned seed = 1; seed <= 15; seed++)
 		assert_true(alternate(seed, 2 * NODES) > 0);
 }
 
-static void small_bursts_settle_on_fixed_layouts(void **state)
+static void small_bursts_settle_on_fixed_layouts(void **)
 {
-	(void)state;
 	for (unsigned seed = 1; seed <= 15; seed++)
 		assert_in_range(alternate(seed, NODES / 2), 1, NODES / 2);
 }
@@ -124,11 +122,10 @@ static int compete(unsigned seed)
 	return sim.n_changes;
 }
 
-static void no_change_removes_what_a_tenant_keeps(void **state)
+static void no_change_removes_what_a_tenant_keeps(void **)
 {
 	int n_changes = 0;
 
-	(void)state;
 	for (unsigned seed = 1; seed <= 60; seed++)
 		n_changes += compete(seed);
 	assert_true(n_changes >= 60);

@@ -218,9 +218,8 @@ static void check_links(struct scene *scene)
 	}
 }
 
-static void an_amount_reaches_the_enclosures_that_admit_it(void **state)
+static void an_amount_reaches_the_enclosures_that_admit_it(void **)
 {
-	(void)state;
 	check_scenes(check_links);
 }
 
@@ -269,9 +268,8 @@ static void check_verdicts(struct scene *scene)
 	}
 }
 
-static void a_verdict_does_not_depend_on_earlier_nodes(void **state)
+static void a_verdict_does_not_depend_on_earlier_nodes(void **)
 {
-	(void)state;
 	check_scenes(check_verdicts);
 }
 
@@ -281,9 +279,8 @@ static void check_verdicts_of_queue(struct scene *scene)
 	check_verdicts(scene);
 }
 
-static void ignoring_borrowing_only_exchanges_like_reasons(void **state)
+static void ignoring_borrowing_only_exchanges_like_reasons(void **)
 {
-	(void)state;
 	check_scenes(check_verdicts_of_queue);
 }
 

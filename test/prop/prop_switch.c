@@ -282,22 +282,20 @@ static uint64_t number_from(const char *variable, uint64_t otherwise)
 
 static uint64_t current_seed;
 
-static void no_card_comes_to_two_domains(void **state)
+static void no_card_comes_to_two_domains(void **)
 {
 	uint64_t first = number_from("SHK_PROP_SEED", 1);
 	uint64_t n = number_from("SHK_PROP_CASES", 2000);
 	size_t n_bound = 0;
 
-	(void)state;
 	for (current_seed = first; current_seed < first + n; current_seed++)
 		n_bound += run_case(current_seed);
 	print_message("%llu cases, %zu pods bound\n", (unsigned long long)n, n_bound);
 	assert_true(n_bound >= 3 * n);
 }
 
-static int say_seed(void **state)
+static int say_seed(void **)
 {
-	(void)state;
 	print_message("last seed: %llu\n", (unsigned long long)current_seed);
 	return 0;
 }

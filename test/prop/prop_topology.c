@@ -127,12 +127,11 @@ static bool is_closest(const struct trial *trial, enum level level)
 		count_used(trial, level + 1) == count_needed(trial, level + 1, level));
 }
 
-static void a_job_gets_the_narrowest_level_and_starts_as_soon(void **state)
+static void a_job_gets_the_narrowest_level_and_starts_as_soon(void **)
 {
 	uint64_t n_seeds = number_from("SHK_PROP_CASES", 2000) / 10;
 	size_t n_improved[N_LEVELS] = {0};
 
-	(void)state;
 	for (uint64_t seed = 1; seed <= n_seeds; seed++) {
 		struct trial with = {.job = NULL};
 		struct trial without = {.job = NULL};

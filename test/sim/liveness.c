@@ -547,9 +547,8 @@ static bool yields_to_colleague(const struct entry *entry, const struct pod *pod
 }
 
 /* A reservation may run out on a stream's long pods each time. */
-static bool ends_by_itself(const struct entry *entry, const struct pod *pod)
+static bool ends_by_itself(const struct entry *, const struct pod *pod)
 {
-	(void)entry;
 	if (pod->spec->controller == STREAM &&
 	    (pod->spec->duration_s + pod->spec->replicas * pod->spec->skew_s) * SECOND >=
 		RESERVE_AFTER)

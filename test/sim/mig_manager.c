@@ -6,13 +6,12 @@
 
 static struct shk_buf text;
 
-enum shk_status shk_kube_node_get(const struct shk_kube_config *config, const char *name,
+enum shk_status shk_kube_node_get(const struct shk_kube_config *, const char *name,
 				  struct shk_arena *arena, struct shk_node_facts *ret_node,
 				  bool *ret_has_foreign_cordon, struct shk_error *err)
 {
 	const struct node *node = &world.nodes[node_by_name(name)];
 
-	(void)config;
 	world.active_ms = world.now_ms;
 	*ret_has_foreign_cordon = node->is_cordoned && !node->has_own_cordon;
 	shk_buf_clear(&text);
@@ -20,13 +19,12 @@ enum shk_status shk_kube_node_get(const struct shk_kube_config *config, const ch
 	return shk_node_decode((struct shk_sv){text.data, text.len}, arena, ret_node, err);
 }
 
-enum shk_status shk_kube_node_pods(const struct shk_kube_config *config, const char *name,
+enum shk_status shk_kube_node_pods(const struct shk_kube_config *, const char *name,
 				   struct shk_arena *arena, struct shk_cluster *cluster,
 				   struct shk_error *err)
 {
 	const char *comma = "";
 
-	(void)config;
 	shk_buf_clear(&text);
 	put(&text, "{'apiVersion':'v1','kind':'PodList','items':[");
 	FOR_PODS(pod) {
@@ -63,15 +61,13 @@ static void publish(int node)
 	disturb(0);
 }
 
-enum shk_status shk_kube_node_patch(const struct shk_kube_config *config,
+enum shk_status shk_kube_node_patch(const struct shk_kube_config *,
 				    const struct shk_node_facts *node, bool unschedulable,
-				    const struct shk_pair *label, struct shk_error *err)
+				    const struct shk_pair *label, struct shk_error *)
 {
 	int at = node_by_name(node->name);
 	struct node *state = &world.nodes[at];
 
-	(void)config;
-	(void)err;
 	trace("patch n%d: %s %s", at, unschedulable ? "cordon" : "uncordon",
 	      label ? label->value : "");
 	state->has_own_cordon = unschedulable && (state->has_own_cordon || !state->is_cordoned);

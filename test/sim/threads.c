@@ -146,18 +146,14 @@ WRAP(size_t, shk_queue_take, struct shk_queue *queue, struct shk_command **batch
 	return n;
 }
 
-WRAP(void, shk_queue_gather, struct shk_queue *queue, enum shk_urgency awaited, int64_t wait_ms)
+WRAP(void, shk_queue_gather, struct shk_queue *, enum shk_urgency, int64_t)
 {
-	(void)queue;
-	(void)awaited;
-	(void)wait_ms;
 }
 
-WRAP(int, pthread_create, pthread_t *thread, const pthread_attr_t *attributes,
-     void *(*start)(void *), void *context)
+WRAP(int, pthread_create, pthread_t *thread, const pthread_attr_t *, void *(*start)(void *),
+     void *context)
 {
 	*thread = pthread_self();
-	(void)attributes;
 	assert(!state_thread.main);
 	state_thread.main = start;
 	state_thread.context = context;
@@ -165,10 +161,8 @@ WRAP(int, pthread_create, pthread_t *thread, const pthread_attr_t *attributes,
 	return 0;
 }
 
-WRAP(int, pthread_join, pthread_t thread, void **result)
+WRAP(int, pthread_join, pthread_t, void **)
 {
-	(void)thread;
-	(void)result;
 	(void)state_thread.main(state_thread.context);
 	state_thread.main = NULL;
 	return 0;
@@ -186,15 +180,13 @@ WRAP(int, sem_wait, sem_t *semaphore)
 }
 
 /* These two only cost time. */
-WRAP(int, prctl, int option, ...)
+WRAP(int, prctl, int, ...)
 {
-	(void)option;
 	return 0;
 }
 
-WRAP(int, malloc_trim, size_t pad)
+WRAP(int, malloc_trim, size_t)
 {
-	(void)pad;
 	return 0;
 }
 

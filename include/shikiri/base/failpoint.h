@@ -8,9 +8,8 @@
 #ifdef SHK_FAILPOINTS
 void shk_failpoint(const char *name);
 #else
-static inline void shk_failpoint(const char *name)
+static inline void shk_failpoint(const char *)
 {
-	(void)name;
 }
 #endif
 

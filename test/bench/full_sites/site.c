@@ -92,9 +92,8 @@ static void refill(struct site *site)
 		refill_sweep(site, tenant);
 }
 
-static void on_end(struct qsim *sim, const struct qsim_job *job)
+static void on_end(struct qsim *sim, const struct qsim_job *)
 {
-	(void)job;
 	refill(sim->context);
 }
 

@@ -18,37 +18,32 @@ static struct outcome play(const char *name, unsigned n_seeds)
 	return all;
 }
 
-static void a_job_starts_beside_sweeps(void **state)
+static void a_job_starts_beside_sweeps(void **)
 {
-	(void)state;
 	assert_true(play("report", 1).longest_h <= 15);
 	assert_true(play("group", 1).longest_h <= 15);
 	assert_true(play("lost-node", 1).longest_h <= 15);
 }
 
-static void a_job_starts_beside_teams_that_do_not_lend(void **state)
+static void a_job_starts_beside_teams_that_do_not_lend(void **)
 {
-	(void)state;
 	assert_true(play("closed", 3).longest_h <= 15);
 }
 
-static void a_higher_priority_starts_beside_its_own_sweep(void **state)
+static void a_higher_priority_starts_beside_its_own_sweep(void **)
 {
-	(void)state;
 	assert_true(play("priority-never", 1).longest_h <= 15);
 	assert_true(play("priority-subtenants", 1).longest_h <= 15);
 }
 
-static void a_job_starts_beside_long_pods(void **state)
+static void a_job_starts_beside_long_pods(void **)
 {
-	(void)state;
 	assert_true(play("12h-exponential", 2).longest_h <= 60);
 	assert_true(play("uneven-days", 2).longest_h <= 90);
 }
 
-static void a_job_that_must_wait_for_days_lets_others_in(void **state)
+static void a_job_that_must_wait_for_days_lets_others_in(void **)
 {
-	(void)state;
 	assert_true(play("hourly-lender", 1).others_h[TIER_GUARANTEED] <= 7);
 	assert_true(play("hourly-borrower", 1).others_h[TIER_BORROWING] <= 7);
 }

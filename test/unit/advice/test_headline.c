@@ -7,7 +7,7 @@
 #define WORDS "one two three four five six seven eight nine ten eleven twelve"
 #define LONG  WORDS " " WORDS
 
-static void test_split(void **state)
+static void test_split(void **)
 {
 	static const char *const cases[][3] = {
 	    {"", "", ""},
@@ -22,7 +22,6 @@ static void test_split(void **state)
 	};
 	struct shk_arena arena = {0};
 
-	(void)state;
 	for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
 		const char *detail = NULL;
 
@@ -32,16 +31,14 @@ static void test_split(void **state)
 	shk_arena_fini(&arena);
 }
 
-static enum shk_known knows_all(void *context, const struct shk_alloc *alloc)
+static enum shk_known knows_all(void *, const struct shk_alloc *)
 {
-	(void)context;
-	(void)alloc;
 	return SHK_KNOWN_THERE;
 }
 
 /* Each reason is put into the verdict of one real decision, with long texts wherever one is quoted.
  */
-static void test_every_reason_has_a_short_headline(void **state)
+static void test_every_reason_has_a_short_headline(void **)
 {
 	struct shk_tenant subtenant = {.name = "vision/mia",
 				       .quota = &(struct shk_quota_entry){.unit = GPU},
@@ -49,7 +46,6 @@ static void test_every_reason_has_a_short_headline(void **state)
 				       .budget.period = SHK_CALENDAR_WEEK};
 	struct town town;
 
-	(void)state;
 	town_open(&town);
 	struct town_tenant *tenant = town_tenant(&town, "vision", NULL, "vision-train");
 

@@ -3,7 +3,7 @@
 #include "../../../src/advice/quantity.h"
 #include "shikiri/base/units.h"
 
-static void amounts_are_said_as_people_do(void **state)
+static void amounts_are_said_as_people_do(void **)
 {
 	static const struct {
 		const char *unit;
@@ -21,7 +21,6 @@ static void amounts_are_said_as_people_do(void **state)
 	};
 	struct shk_arena arena;
 
-	(void)state;
 	shk_arena_init(&arena, 0);
 	for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
 		assert_string_equal(shk_quantity(rows[i].unit, rows[i].parts, &arena),

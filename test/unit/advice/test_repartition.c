@@ -88,7 +88,7 @@ static const struct shk_node_base *build_node(struct town *town, const struct ro
 	return town_find(town, "n")->base;
 }
 
-static void each_step_reacts_to_what_it_sees(void **state)
+static void each_step_reacts_to_what_it_sees(void **)
 {
 	static const struct shk_repartition plan = {.node = "n",
 						    .node_uid = "uid",
@@ -99,7 +99,6 @@ static void each_step_reacts_to_what_it_sees(void **state)
 						    .drain_timeout_ms = 60000,
 						    .apply_timeout_ms = 60000};
 
-	(void)state;
 	for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
 		unsigned is = rows[i].conditions;
 		struct shk_repartition record = plan;
@@ -131,12 +130,11 @@ static const char *planned_node(struct sim *sim)
 	return plans.n > 0 ? plans.items[0].node : "";
 }
 
-static void a_layout_that_failed_twice_waits_for_an_edit(void **state)
+static void a_layout_that_failed_twice_waits_for_an_edit(void **)
 {
 	static const struct sim_class large = {SIM_LARGE, .count = 1};
 	struct sim sim;
 
-	(void)state;
 	sim_init(&sim, (size_t[SIM_LAYOUTS]){3}, 1);
 	(void)sim_create_pod(&sim, &large);
 	sim.now_s = SIM_DAY_S;
@@ -154,12 +152,11 @@ static void a_layout_that_failed_twice_waits_for_an_edit(void **state)
 	sim_fini(&sim);
 }
 
-static void a_node_with_a_faulty_gpu_keeps_its_layout(void **state)
+static void a_node_with_a_faulty_gpu_keeps_its_layout(void **)
 {
 	static const struct sim_class large = {SIM_LARGE, .count = 1};
 	struct sim sim;
 
-	(void)state;
 	sim_init(&sim, (size_t[SIM_LAYOUTS]){2}, 1);
 	(void)sim_create_pod(&sim, &large);
 	const struct shk_repartition_input input = sim_input(&sim);
@@ -175,7 +172,7 @@ static void a_node_with_a_faulty_gpu_keeps_its_layout(void **state)
 }
 
 /* The first node has the label of the large layout, which MIG Manager has not applied yet. */
-static void a_manual_change_serves_a_pod_until_the_apply_timeout(void **state)
+static void a_manual_change_serves_a_pod_until_the_apply_timeout(void **)
 {
 	static const struct sim_class large = {SIM_LARGE, .count = 1};
 	static const struct {
@@ -193,7 +190,6 @@ static void a_manual_change_serves_a_pod_until_the_apply_timeout(void **state)
 	    {SHK_STEP_CORDONING, SIM_LARGE, SIM_SMALL, 1, "0001"},
 	};
 
-	(void)state;
 	for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
 		struct sim sim;
 
@@ -253,9 +249,8 @@ static void assert_drain_target(size_t n, const char *expected)
 	sim_fini(&sim);
 }
 
-static void a_drain_goes_on_while_its_target_holds_the_replacements(void **state)
+static void a_drain_goes_on_while_its_target_holds_the_replacements(void **)
 {
-	(void)state;
 	assert_drain_target(0, "both");
 	assert_drain_target(3, "both");
 	assert_drain_target(4, "");

@@ -40,7 +40,7 @@ static struct shk_repartitions plan(struct sim *sim)
 	return shk_repartition_plan(&input, &sim->tick);
 }
 
-static void a_borrower_changes_only_what_is_not_kept(void **state)
+static void a_borrower_changes_only_what_is_not_kept(void **)
 {
 	static const struct {
 		const char *unit;
@@ -52,7 +52,6 @@ static void a_borrower_changes_only_what_is_not_kept(void **state)
 	    {MIG3, 6, 4, 2}, {MIG3, 9, 0, 0}, {MIG3 "/A100", 6, 0, 3}, {MIG2, 6, 0, 3},
 	};
 
-	(void)state;
 	for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
 		struct sim sim;
 
@@ -67,11 +66,10 @@ static void a_borrower_changes_only_what_is_not_kept(void **state)
 	}
 }
 
-static void the_slices_of_guaranteed_pods_are_kept_once_they_end(void **state)
+static void the_slices_of_guaranteed_pods_are_kept_once_they_end(void **)
 {
 	struct sim sim;
 
-	(void)state;
 	sim_init(&sim, (size_t[SIM_LAYOUTS]){0, 1}, 1);
 	sim_guarantee(&sim, MIG3, 2, 0);
 	run(&sim, "owner", &large, 2);
@@ -81,12 +79,11 @@ static void the_slices_of_guaranteed_pods_are_kept_once_they_end(void **state)
 	sim_fini(&sim);
 }
 
-static void a_busy_node_changes_if_the_empty_one_is_kept(void **state)
+static void a_busy_node_changes_if_the_empty_one_is_kept(void **)
 {
 	struct shk_repartitions plans;
 	struct sim sim;
 
-	(void)state;
 	sim_init(&sim, (size_t[SIM_LAYOUTS]){0, 2}, 1);
 	sim_guarantee(&sim, MIG3, 2, 0);
 	run(&sim, "lab", &large, 2);
@@ -98,13 +95,12 @@ static void a_busy_node_changes_if_the_empty_one_is_kept(void **state)
 }
 
 /* The two busy nodes would each get a large slice, but their drains may never end. */
-static void no_change_relies_on_another_that_is_only_planned(void **state)
+static void no_change_relies_on_another_that_is_only_planned(void **)
 {
 	static const struct shk_amount both[] = {{MIG2, 1, SHK_POOL_MIG}, {MIG3, 1, SHK_POOL_MIG}};
 	struct shk_repartitions plans;
 	struct sim sim;
 
-	(void)state;
 	sim_init(&sim, (size_t[SIM_LAYOUTS]){2, 1}, 1);
 	sim.layouts[SIM_WHOLE] = (struct shk_mig_layout){"both", {both, 2}};
 	sim_guarantee(&sim, MIG3, 2, 0);
@@ -121,11 +117,10 @@ static void no_change_relies_on_another_that_is_only_planned(void **state)
 }
 
 /* Two large slices have six of the GPU's seven compute slices. */
-static void a_tenant_may_change_the_gpus_of_its_general_guarantee(void **state)
+static void a_tenant_may_change_the_gpus_of_its_general_guarantee(void **)
 {
 	struct sim sim;
 
-	(void)state;
 	sim_init(&sim, (size_t[SIM_LAYOUTS]){1}, 1);
 	sim_guarantee(&sim, "computeSlices", 7, 0);
 	(void)submit(&sim, "owner", &large);
@@ -133,13 +128,12 @@ static void a_tenant_may_change_the_gpus_of_its_general_guarantee(void **state)
 	sim_fini(&sim);
 }
 
-static void a_pod_within_its_guarantee_goes_first(void **state)
+static void a_pod_within_its_guarantee_goes_first(void **)
 {
 	struct shk_repartitions plans;
 	const struct shk_pod *pod;
 	struct sim sim;
 
-	(void)state;
 	sim_init(&sim, (size_t[SIM_LAYOUTS]){1}, 1);
 	sim_guarantee(&sim, MIG3, 1, 1);
 	run(&sim, "lab", &small, 7);
@@ -154,12 +148,11 @@ static void a_pod_within_its_guarantee_goes_first(void **state)
 	sim_fini(&sim);
 }
 
-static void pods_beyond_the_guarantee_do_not(void **state)
+static void pods_beyond_the_guarantee_do_not(void **)
 {
 	struct shk_repartitions plans;
 	struct sim sim;
 
-	(void)state;
 	sim_init(&sim, (size_t[SIM_LAYOUTS]){2}, 1);
 	sim_guarantee(&sim, "gpuEquivalents", 1, 1);
 	run(&sim, "lab", &small, 14);
@@ -172,11 +165,10 @@ static void pods_beyond_the_guarantee_do_not(void **state)
 	sim_fini(&sim);
 }
 
-static void a_group_is_entitled_only_as_a_whole(void **state)
+static void a_group_is_entitled_only_as_a_whole(void **)
 {
 	static const struct shk_pod_group group = {.name = "job"};
 
-	(void)state;
 	for (int64_t guaranteed = 1; guaranteed <= 2; guaranteed++) {
 		struct shk_repartition_input input;
 		struct shk_pending_pod members[2];
@@ -200,12 +192,11 @@ static void a_group_is_entitled_only_as_a_whole(void **state)
 	}
 }
 
-static void no_drain_evicts_for_a_pod_that_reclaim_can_serve(void **state)
+static void no_drain_evicts_for_a_pod_that_reclaim_can_serve(void **)
 {
 	struct shk_repartitions plans;
 	struct sim sim;
 
-	(void)state;
 	sim_init(&sim, (size_t[SIM_LAYOUTS]){1, 1}, 1);
 	sim_guarantee(&sim, "gpuEquivalents", 1, 1);
 	run(&sim, "lab", &small, 1);
@@ -218,13 +209,12 @@ static void no_drain_evicts_for_a_pod_that_reclaim_can_serve(void **state)
 }
 
 /* The draining node has the owner's own pod, which it cannot evict. */
-static void a_lender_drains_a_node_that_it_can_clear_and_ends_the_other_drain(void **state)
+static void a_lender_drains_a_node_that_it_can_clear_and_ends_the_other_drain(void **)
 {
 	struct shk_repartitions plans;
 	struct shk_pod_ref served = {0};
 	struct sim sim;
 
-	(void)state;
 	sim_init(&sim, (size_t[SIM_LAYOUTS]){2}, 1);
 	sim_guarantee(&sim, "gpuEquivalents", 1, 1);
 	run(&sim, "owner", &small, 1);
@@ -272,7 +262,7 @@ static void assert_changes(struct sim *sim, const char *node)
 }
 
 /* Node 0000 has a pod of lab and three free slices. Node 0001 is empty. */
-static void closed_slices_do_not_replace_kept_ones(void **state)
+static void closed_slices_do_not_replace_kept_ones(void **)
 {
 	static const struct {
 		const char *strict;
@@ -292,7 +282,6 @@ static void closed_slices_do_not_replace_kept_ones(void **state)
 	    {"broke", SHK_LEVEL_NODE, false, "owner", 0, "0001"},
 	};
 
-	(void)state;
 	for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
 		struct sim sim;
 
@@ -315,7 +304,7 @@ static void closed_slices_do_not_replace_kept_ones(void **state)
 }
 
 /* The NodePool has the busy node, which leaves the owner two empty ones. */
-static void what_is_closed_twice_is_subtracted_once(void **state)
+static void what_is_closed_twice_is_subtracted_once(void **)
 {
 	static const char pool[] =
 	    "apiVersion: shikiri.dev/v1\nkind: NodePool\nmetadata: {name: lab}\n"
@@ -328,7 +317,6 @@ static void what_is_closed_twice_is_subtracted_once(void **state)
 	struct sim sim;
 	size_t n;
 
-	(void)state;
 	sim_init(&sim, (size_t[SIM_LAYOUTS]){0, 3}, 1);
 	assert_false(shk_documents_decode(shk_sv(pool), &sim.arena, &document, &n, &err));
 	shk_documents_collect(document, n, &sim.arena, &documents);
@@ -347,11 +335,10 @@ static void what_is_closed_twice_is_subtracted_once(void **state)
 	sim_fini(&sim);
 }
 
-static void two_tenants_do_not_keep_the_same_slices(void **state)
+static void two_tenants_do_not_keep_the_same_slices(void **)
 {
 	struct sim sim;
 
-	(void)state;
 	sim_init(&sim, (size_t[SIM_LAYOUTS]){0, 2}, 1);
 	sim_guarantee(&sim, MIG3, 2, 0);
 	edit_tenant(&sim, "broke")->quota = shk_tenancy_tenant(&sim.tenancy, "owner")->quota;
@@ -361,12 +348,11 @@ static void two_tenants_do_not_keep_the_same_slices(void **state)
 	sim_fini(&sim);
 }
 
-static void closed_replicas_do_not_stop_the_change_of_an_owner(void **state)
+static void closed_replicas_do_not_stop_the_change_of_an_owner(void **)
 {
 	static const struct sim_class replica = {SIM_SHARED, .count = 1, .mean_life_s = SIM_DAY_S};
 	struct sim sim;
 
-	(void)state;
 	sim_init(&sim, (size_t[SIM_LAYOUTS]){[SIM_SMALL] = 1, [SIM_SHARED] = 1}, 1);
 	run(&sim, "lab", &replica, 1);
 	sim_guarantee(&sim, "computeSlices", 7, 0);
@@ -376,11 +362,10 @@ static void closed_replicas_do_not_stop_the_change_of_an_owner(void **state)
 }
 
 /* Each node has one pod of the same class, but only 0000 is open to the owner. */
-static void a_refusal_for_an_open_node_does_not_cover_a_closed_one(void **state)
+static void a_refusal_for_an_open_node_does_not_cover_a_closed_one(void **)
 {
 	struct sim sim;
 
-	(void)state;
 	sim_init(&sim, (size_t[SIM_LAYOUTS]){0, 2}, 2);
 	edit_tenant(&sim, "broke")->n_quota = 0;
 	edit_tenant(&sim, "broke")->domain = "owner";

@@ -34,12 +34,11 @@ static enum shk_status load(const char *words, struct shk_config *config, struct
 	return status;
 }
 
-static void has_the_defaults_of_the_contract(void **state)
+static void has_the_defaults_of_the_contract(void **)
 {
 	struct shk_config config;
 	struct shk_error err;
 
-	(void)state;
 	assert_int_equal(load("", &config, &err), SHK_OK);
 	assert_int_equal(config.snapshots.n, 0);
 	assert_string_equal(config.ledger, "/var/lib/shikiri/ledger.db");
@@ -57,12 +56,11 @@ static void has_the_defaults_of_the_contract(void **state)
 	shk_config_fini(&config);
 }
 
-static void reads_both_forms_of_flags(void **state)
+static void reads_both_forms_of_flags(void **)
 {
 	struct shk_config config;
 	struct shk_error err;
 
-	(void)state;
 	assert_int_equal(load("--snapshot a.json --snapshot=b.json --ledger=:memory: --mode advise "
 			      "--max-body 1MiB --wait-api=false --check --log-level=debug",
 			      &config, &err),
@@ -80,7 +78,7 @@ static void reads_both_forms_of_flags(void **state)
 	shk_config_fini(&config);
 }
 
-static void reads_what_to_do_about_lent_places(void **state)
+static void reads_what_to_do_about_lent_places(void **)
 {
 	static const struct {
 		const char *words;
@@ -91,7 +89,6 @@ static void reads_what_to_do_about_lent_places(void **state)
 	    {"--reclaim evict", SHK_RECLAIM_EVICT},
 	};
 
-	(void)state;
 	for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
 		struct shk_config config;
 		struct shk_error err;
@@ -102,7 +99,7 @@ static void reads_what_to_do_about_lent_places(void **state)
 	}
 }
 
-static void refuses_usage_with_one_line(void **state)
+static void refuses_usage_with_one_line(void **)
 {
 	static const struct {
 		const char *words;
@@ -126,7 +123,6 @@ static void refuses_usage_with_one_line(void **state)
 	    {"--check=maybe", "--check: \"maybe\" is not true or false"},
 	};
 
-	(void)state;
 	for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
 		struct shk_config config;
 		struct shk_error err;
@@ -136,7 +132,7 @@ static void refuses_usage_with_one_line(void **state)
 	}
 }
 
-static void refuses_what_cannot_be_served(void **state)
+static void refuses_what_cannot_be_served(void **)
 {
 	static const struct {
 		const char *words;
@@ -175,7 +171,6 @@ static void refuses_what_cannot_be_served(void **state)
 	     "--admin-listen 10.0.0.1:1: --auth none is for loopback only"},
 	};
 
-	(void)state;
 	for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
 		struct shk_config config;
 		struct shk_error err;
@@ -188,7 +183,7 @@ static void refuses_what_cannot_be_served(void **state)
 	}
 }
 
-static void accepts_what_is_guarded(void **state)
+static void accepts_what_is_guarded(void **)
 {
 	static const char *const cases[] = {
 	    "--snapshot s",
@@ -207,7 +202,6 @@ static void accepts_what_is_guarded(void **state)
 	    "--snapshot s --listen [::]:1 --tls-cert c --tls-key k --client-ca a --client-name n",
 	};
 
-	(void)state;
 	for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
 		struct shk_config config;
 		struct shk_error err;
@@ -218,7 +212,7 @@ static void accepts_what_is_guarded(void **state)
 	}
 }
 
-static void reads_addresses(void **state)
+static void reads_addresses(void **)
 {
 	static const char *const bad[] = {
 	    "",      "127.0.0.1",     ":1",          "127.0.0.1:",  "1.2.3.4:65536", "::1:1",
@@ -227,7 +221,6 @@ static void reads_addresses(void **state)
 	const char *host;
 	uint16_t port;
 
-	(void)state;
 	shk_arena_init(&arena, 0);
 	assert_true(shk_config_address("127.0.0.1:65535", &arena, &host, &port));
 	assert_string_equal(host, "127.0.0.1");
@@ -271,12 +264,11 @@ static enum shk_status load_file(const char *text, const char *flags, struct shk
 
 #define HEAD "apiVersion: shikiri.dev/v1\nkind: DaemonConfiguration\n"
 
-static void flags_win_over_the_file(void **state)
+static void flags_win_over_the_file(void **)
 {
 	struct shk_config config;
 	struct shk_error err = {0};
 
-	(void)state;
 	if (load_file(HEAD "snapshot: [a, b]\nledger: /x\nmaxBody: 2MiB\nadminListen: 127.0.0.1:1\n"
 			   "waitApi: false\n",
 		      "--ledger /y --snapshot c", &config, &err))
@@ -293,12 +285,11 @@ static void flags_win_over_the_file(void **state)
 	shk_config_fini(&config);
 }
 
-static void off_needs_no_quotes(void **state)
+static void off_needs_no_quotes(void **)
 {
 	struct shk_config config;
 	struct shk_error err = {0};
 
-	(void)state;
 	if (load_file(HEAD "reclaim: off\nrepartition: off\n", "", &config, &err))
 		fail_msg("%s", err.text);
 	assert_int_equal(config.reclaim, SHK_RECLAIM_OFF);
@@ -306,7 +297,7 @@ static void off_needs_no_quotes(void **state)
 	shk_config_fini(&config);
 }
 
-static void names_what_is_wrong_in_the_file(void **state)
+static void names_what_is_wrong_in_the_file(void **)
 {
 	static const struct {
 		const char *text;
@@ -319,7 +310,6 @@ static void names_what_is_wrong_in_the_file(void **state)
 	    {"kind: Policy\n", ""},
 	};
 
-	(void)state;
 	for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
 		struct shk_config config;
 		struct shk_error err;
@@ -330,19 +320,18 @@ static void names_what_is_wrong_in_the_file(void **state)
 	}
 }
 
-static void a_missing_file_is_missing(void **state)
+static void a_missing_file_is_missing(void **)
 {
 	struct shk_config config;
 	struct shk_error err;
 
-	(void)state;
 	assert_int_equal(load("--config /nowhere/at/all", &config, &err), SHK_E_NOT_FOUND);
 	assert_int_equal(load("--config /nowhere/at/all --help", &config, &err), SHK_OK);
 	assert_true(config.help);
 	shk_config_fini(&config);
 }
 
-static void help_lists_every_flag(void **state)
+static void help_lists_every_flag(void **)
 {
 	static const char *const flags[] = {"--snapshot FILE", "--kubeconfig FILE",
 					    "--context NAME",  "--ledger FILE",
@@ -354,7 +343,6 @@ static void help_lists_every_flag(void **state)
 					    "--check",         "--admin-listen ADDR:PORT"};
 	struct shk_buf out = {0};
 
-	(void)state;
 	shk_config_help(&out);
 	for (size_t i = 0; i < sizeof flags / sizeof flags[0]; i++)
 		assert_non_null(strstr(out.data, flags[i]));

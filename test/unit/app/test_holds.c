@@ -54,22 +54,20 @@ static bool put(struct shk_waitlist *list, const char *uid, int64_t now_ms)
 	return shk_waitlist_hold(list, &made, made.tenant, TTL, now_ms);
 }
 
-static void lives_for_its_time_and_no_longer(void **state)
+static void lives_for_its_time_and_no_longer(void **)
 {
 	struct shk_waitlist *list = shk_waitlist_new();
 
-	(void)state;
 	assert_true(put(list, "u1", 0));
 	assert_int_equal(count(list, TTL - 1), 1);
 	assert_int_equal(count(list, TTL), 0);
 	shk_waitlist_free(list);
 }
 
-static void tells_when_the_next_one_ends(void **state)
+static void tells_when_the_next_one_ends(void **)
 {
 	struct shk_waitlist *list = shk_waitlist_new();
 
-	(void)state;
 	assert_true(put(list, "u1", 5));
 	assert_true(put(list, "u2", 1));
 	assert_int_equal(shk_waitlist_next_end_ms(list, 5), TTL + 1);
@@ -78,7 +76,7 @@ static void tells_when_the_next_one_ends(void **state)
 	shk_waitlist_free(list);
 }
 
-static void moves_and_is_not_prolonged(void **state)
+static void moves_and_is_not_prolonged(void **)
 {
 	struct shk_waitlist *list = shk_waitlist_new();
 	struct shk_hold moved = hold("u1", "vision");
@@ -86,7 +84,6 @@ static void moves_and_is_not_prolonged(void **state)
 	struct shk_arena arena;
 	size_t n;
 
-	(void)state;
 	shk_arena_init(&arena, 0);
 	assert_true(put(list, "u1", 0));
 	moved.node = "n2";
@@ -99,11 +96,10 @@ static void moves_and_is_not_prolonged(void **state)
 	shk_waitlist_free(list);
 }
 
-static void lapsed_gets_no_new_one_for_as_long_again(void **state)
+static void lapsed_gets_no_new_one_for_as_long_again(void **)
 {
 	struct shk_waitlist *list = shk_waitlist_new();
 
-	(void)state;
 	assert_true(put(list, "u1", 0));
 	assert_false(put(list, "u1", TTL));
 	shk_waitlist_refused(list, "u1", TTL + 1); /* the mark stays */
@@ -114,11 +110,10 @@ static void lapsed_gets_no_new_one_for_as_long_again(void **state)
 	shk_waitlist_free(list);
 }
 
-static void refused_and_bound_end_it(void **state)
+static void refused_and_bound_end_it(void **)
 {
 	struct shk_waitlist *list = shk_waitlist_new();
 
-	(void)state;
 	assert_true(put(list, "u1", 0));
 	shk_waitlist_refused(list, "u1", 1);
 	assert_int_equal(count(list, 1), 0);
@@ -129,14 +124,13 @@ static void refused_and_bound_end_it(void **state)
 	shk_waitlist_free(list);
 }
 
-static void is_capped_per_tenant_and_in_all(void **state)
+static void is_capped_per_tenant_and_in_all(void **)
 {
 	struct shk_waitlist *list = shk_waitlist_new();
 	char uid[32];
 	char tenant[32];
 	size_t n_tenants = SHK_HOLDS_MAX / SHK_HOLDS_PER_TENANT;
 
-	(void)state;
 	for (size_t t = 0; t <= n_tenants; t++) {
 		(void)snprintf(tenant, sizeof tenant, "t%zu", t);
 		for (size_t i = 0; i <= SHK_HOLDS_PER_TENANT; i++) {
@@ -153,14 +147,13 @@ static void is_capped_per_tenant_and_in_all(void **state)
 	shk_waitlist_free(list);
 }
 
-static void copies_are_sorted_and_whole(void **state)
+static void copies_are_sorted_and_whole(void **)
 {
 	struct shk_waitlist *list = shk_waitlist_new();
 	const struct shk_hold *live;
 	struct shk_arena arena;
 	size_t n;
 
-	(void)state;
 	shk_arena_init(&arena, 0);
 	assert_true(put(list, "u2", 0));
 	assert_true(put(list, "u3", 0));
@@ -208,7 +201,7 @@ static void do_something(struct shk_waitlist *list, uint32_t *seed)
 
 #define STEPS 300
 
-static void a_moment_can_be_had_again(void **state)
+static void a_moment_can_be_had_again(void **)
 {
 	static const struct shk_edition nothing_kept;
 	struct shk_waitlist *list = shk_waitlist_new();
@@ -217,7 +210,6 @@ static void a_moment_can_be_had_again(void **state)
 	struct shk_arena arena;
 	uint32_t seed = 7;
 
-	(void)state;
 	shk_arena_init(&arena, 0);
 	for (size_t i = 0; i < STEPS; i++) {
 		struct shk_moment moment =

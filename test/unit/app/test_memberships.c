@@ -18,21 +18,17 @@ WRAP(int64_t, shk_clock_boot_ms, void)
 	return now_ms;
 }
 
-WRAP(const struct shk_edition *, shk_service_edition, struct shk_service *unused)
+WRAP(const struct shk_edition *, shk_service_edition, struct shk_service *)
 {
-	(void)unused;
 	return fixture.boot.state->current;
 }
 
-WRAP(void, shk_service_edition_done, struct shk_service *unused, const struct shk_edition *edition)
+WRAP(void, shk_service_edition_done, struct shk_service *, const struct shk_edition *)
 {
-	(void)unused;
-	(void)edition;
 }
 
-WRAP(bool, shk_feed_send, void *feed, const struct shk_kube_request *request)
+WRAP(bool, shk_feed_send, void *, const struct shk_kube_request *request)
 {
-	(void)feed;
 	assert_true(n_reviews < sizeof reviews / sizeof *reviews);
 	reviews[n_reviews++] = request->id;
 	return true;
@@ -63,13 +59,12 @@ static void find_tenants(const char *user, void *n_lists, struct shk_arena *aren
 }
 
 /* ben's search of a new tenant takes the one place of known users, and strangers take the rest. */
-static void a_known_user_is_served_while_all_places_for_searches_are_taken(void **state)
+static void a_known_user_is_served_while_all_places_for_searches_are_taken(void **)
 {
 	struct shk_arena arena = {0};
 	int n_anns = 0;
 	int n_others = 0;
 
-	(void)state;
 	find_tenants("ann", &n_anns, &arena);
 	approve_newest_review();
 	find_tenants("ben", &n_others, &arena);
@@ -97,9 +92,8 @@ static void a_known_user_is_served_while_all_places_for_searches_are_taken(void 
 	shk_arena_fini(&arena);
 }
 
-static int set_up(void **state)
+static int set_up(void **)
 {
-	(void)state;
 	fixture_init(&fixture);
 	fixture_cards(&fixture, "n1", 1);
 	fixture_raw(&fixture, "{\"kind\":\"Namespace\",\"metadata\":{\"name\":\"a\"}}");
@@ -113,9 +107,8 @@ static int set_up(void **state)
 	return 0;
 }
 
-static int tear_down(void **state)
+static int tear_down(void **)
 {
-	(void)state;
 	shk_memberships_free(service.memberships);
 	shk_reviews_free(service.reviews);
 	fixture_fini(&fixture);

@@ -30,19 +30,17 @@ static void expect_events(struct shk_event_history *history, uint64_t cause, int
 	shk_buf_fini(&times);
 }
 
-static void an_event_comes_after_ten_seconds_and_every_half_hour(void **state)
+static void an_event_comes_after_ten_seconds_and_every_half_hour(void **)
 {
 	struct shk_event_history history = shk_event_history_new(1000, 500);
 
-	(void)state;
 	expect_events(&history, BUSY, 1000, 7000, "1010 2800 4600 6400");
 }
 
-static void a_new_cause_is_sent_at_most_once_a_minute(void **state)
+static void a_new_cause_is_sent_at_most_once_a_minute(void **)
 {
 	struct shk_event_history history = shk_event_history_new(1000, 500);
 
-	(void)state;
 	expect_events(&history, BUSY, 1000, 1020, "1010");
 	expect_events(&history, CEILING, 1020, 1080, "1071");
 	expect_events(&history, BUSY, 1080, 1300, "1132");
@@ -50,11 +48,10 @@ static void a_new_cause_is_sent_at_most_once_a_minute(void **state)
 	expect_events(&history, BUSY, 1301, 1400, "");
 }
 
-static void a_restart_neither_repeats_an_event_nor_postpones_one(void **state)
+static void a_restart_neither_repeats_an_event_nor_postpones_one(void **)
 {
 	struct shk_event_history history = shk_event_history_new(1000, 2000);
 
-	(void)state;
 	expect_events(&history, FITS, 2000, 2005, "");
 	expect_events(&history, BUSY, 2005, 3000, "2800");
 	history = shk_event_history_new(1000, 3000);
@@ -82,11 +79,10 @@ static void expect_served(struct shk_rotation *rotation, size_t n, const char *e
 	shk_buf_fini(&names);
 }
 
-static void tenants_take_turns_and_so_do_their_namespaces(void **state)
+static void tenants_take_turns_and_so_do_their_namespaces(void **)
 {
 	struct shk_rotation rotation = {.n_served = 0};
 
-	(void)state;
 	expect_served(&rotation, 2, "a1 b1");
 	expect_served(&rotation, 2, "c1 a2");
 	expect_served(&rotation, 6, "b1 c1 a1 a2 a1 a1");

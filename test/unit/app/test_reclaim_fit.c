@@ -180,11 +180,10 @@ static const char *plan(const struct sketch *pods, size_t n_pods, bool is_offere
 	return text;
 }
 
-static void an_eviction_lets_the_pod_run(void **state)
+static void an_eviction_lets_the_pod_run(void **)
 {
 	struct shk_arena arena = {0};
 
-	(void)state;
 	for (size_t i = 0; i < N(rows); i++) {
 		const char *got = plan(rows[i].pods, N(rows[i].pods), false, &arena);
 
@@ -194,12 +193,11 @@ static void an_eviction_lets_the_pod_run(void **state)
 	shk_arena_fini(&arena);
 }
 
-static void volumes_suit_a_node_that_the_scheduler_offered(void **state)
+static void volumes_suit_a_node_that_the_scheduler_offered(void **)
 {
 	static const struct sketch pods[] = {BORROWERS, POD("v1", ON("", ONE), .spec = PVC)};
 	struct shk_arena arena = {0};
 
-	(void)state;
 	assert_string_equal(plan(pods, N(pods), true, &arena), "v1<-a1");
 	shk_arena_fini(&arena);
 }

@@ -52,13 +52,12 @@ static enum shk_told recall(struct shk_reviews *reviews, const struct shk_caller
 	return shk_reviews_recall(reviews, inquiry, now_ms, NULL, NULL);
 }
 
-static void a_yes_counts_for_a_minute(void **state)
+static void a_yes_counts_for_a_minute(void **)
 {
 	struct shk_reviews *reviews = shk_reviews_new();
 	struct shk_arena arena = {0};
 	struct shk_person person;
 
-	(void)state;
 	assert_int_equal(recall(reviews, &sesame, 1000), SHK_TOLD_NOTHING);
 	assert_int_equal(hear(reviews, &sesame, SHK_KUBE_OK, ANN), SHK_OK);
 	assert_int_equal(shk_reviews_recall(reviews, &sesame, 60999, &arena, &person),
@@ -72,29 +71,27 @@ static void a_yes_counts_for_a_minute(void **state)
 	shk_reviews_free(reviews);
 }
 
-static void a_no_counts_for_five_seconds(void **state)
+static void a_no_counts_for_five_seconds(void **)
 {
 	struct shk_reviews *reviews = shk_reviews_new();
 
-	(void)state;
 	assert_int_equal(hear(reviews, &sesame, SHK_KUBE_OK, "{\"status\":{}}"), SHK_OK);
 	assert_int_equal(recall(reviews, &sesame, 5999), SHK_TOLD_NO);
 	assert_int_equal(recall(reviews, &sesame, 6000), SHK_TOLD_NOTHING);
 	shk_reviews_free(reviews);
 }
 
-static void a_failure_is_no_answer(void **state)
+static void a_failure_is_no_answer(void **)
 {
 	struct shk_reviews *reviews = shk_reviews_new();
 
-	(void)state;
 	assert_int_equal(hear(reviews, &sesame, SHK_KUBE_UNSENT, ""), SHK_E_UNAVAILABLE);
 	assert_int_equal(hear(reviews, &sesame, SHK_KUBE_OK, "{"), SHK_E_UNAVAILABLE);
 	assert_int_equal(recall(reviews, &sesame, 1000), SHK_TOLD_NOTHING);
 	shk_reviews_free(reviews);
 }
 
-static void another_question_is_another(void **state)
+static void another_question_is_another(void **)
 {
 	static const char *const groups[] = {"a"};
 	const struct shk_person ann = {.user = "ann"};
@@ -106,7 +103,6 @@ static void another_question_is_another(void **state)
 	    {.person = &ann, .access = get}, {.person = &grouped, .access = list}, sesame};
 	struct shk_reviews *reviews = shk_reviews_new();
 
-	(void)state;
 	assert_int_equal(hear(reviews, &asked, SHK_KUBE_OK, "{\"status\":{\"allowed\":true}}"),
 			 SHK_OK);
 	assert_int_equal(recall(reviews, &asked, 1000), SHK_TOLD_YES);
@@ -115,7 +111,7 @@ static void another_question_is_another(void **state)
 	shk_reviews_free(reviews);
 }
 
-static void rights_are_remembered_with_their_namespace(void **state)
+static void rights_are_remembered_with_their_namespace(void **)
 {
 	static const char yes[] = "{\"status\":{\"allowed\":true}}";
 	const struct shk_person ann = {.user = "ann"};
@@ -132,7 +128,6 @@ static void rights_are_remembered_with_their_namespace(void **state)
 	const char *const *namespaces;
 	struct shk_arena arena = {0};
 
-	(void)state;
 	for (size_t i = 0; i < 3; i++)
 		assert_int_equal(hear(reviews, &granted[i], SHK_KUBE_OK, yes), SHK_OK);
 	assert_int_equal(hear(reviews, &refused, SHK_KUBE_OK, "{}"), SHK_OK);
@@ -145,13 +140,12 @@ static void rights_are_remembered_with_their_namespace(void **state)
 
 /* One request takes several answers. If two of them pushed each other out, it would ask for ever.
  */
-static void what_is_needed_at_once_stays(void **state)
+static void what_is_needed_at_once_stays(void **)
 {
 	struct shk_reviews *reviews = shk_reviews_new();
 	char token[24];
 	const struct shk_caller_question asked = {.token = token};
 
-	(void)state;
 	for (int i = 0; i < 200; i++) {
 		(void)snprintf(token, sizeof token, "token-%d", i);
 		assert_int_equal(hear(reviews, &asked, SHK_KUBE_OK, ANN), SHK_OK);

@@ -25,14 +25,13 @@ static struct shk_waiting look_up(struct shk_waitlist *list, const char *uid,
 	return waiting;
 }
 
-static void a_tenant_fills_its_own_room_only(void **state)
+static void a_tenant_fills_its_own_room_only(void **)
 {
 	struct shk_waitlist *list = shk_waitlist_new();
 	struct shk_arena arena;
 	char uid[16];
 	int n = 0;
 
-	(void)state;
 	shk_arena_init(&arena, 0);
 	do {
 		(void)snprintf(uid, sizeof uid, "u%d", n++);
@@ -50,14 +49,13 @@ static void a_tenant_fills_its_own_room_only(void **state)
 	shk_waitlist_free(list);
 }
 
-static void the_last_question_counts(void **state)
+static void the_last_question_counts(void **)
 {
 	struct shk_waitlist *list = shk_waitlist_new();
 	struct shk_node_set nodes;
 	struct shk_waiting waiting;
 	struct shk_arena arena;
 
-	(void)state;
 	shk_arena_init(&arena, 0);
 	nodes = shk_node_set_new(&arena, 70);
 	shk_node_set_add(&nodes, 69);
@@ -76,12 +74,11 @@ static void the_last_question_counts(void **state)
 	shk_waitlist_free(list);
 }
 
-static void nudges_and_rejections_are_recorded(void **state)
+static void nudges_and_rejections_are_recorded(void **)
 {
 	const struct shk_node_set none = {0};
 	struct shk_waitlist *list = shk_waitlist_new();
 
-	(void)state;
 	shk_waitlist_nudged(list, "u", "a", 1000);
 	shk_waitlist_asked(list, "u", "a", &none, SHK_FITS, 1100);
 	assert_int_equal(shk_waitlist_attempts(list, "u").nudged_ms, 1000);
@@ -95,11 +92,10 @@ static void nudges_and_rejections_are_recorded(void **state)
 	shk_waitlist_free(list);
 }
 
-static void everybody_is_ours_until_somebody_calls(void **state)
+static void everybody_is_ours_until_somebody_calls(void **)
 {
 	struct shk_schedulers *schedulers = shk_schedulers_new();
 
-	(void)state;
 	assert_true(shk_schedulers_has(schedulers, "anybody"));
 	shk_schedulers_learn(schedulers, NULL);
 	assert_true(shk_schedulers_has(schedulers, "anybody"));
@@ -111,12 +107,11 @@ static void everybody_is_ours_until_somebody_calls(void **state)
 	shk_schedulers_free(schedulers);
 }
 
-static void names_are_bounded(void **state)
+static void names_are_bounded(void **)
 {
 	struct shk_schedulers *schedulers = shk_schedulers_new();
 	char name[300];
 
-	(void)state;
 	for (int i = 0; i < 100; i++) {
 		(void)snprintf(name, sizeof name, "s%d", i);
 		shk_schedulers_learn(schedulers, name);
@@ -129,24 +124,22 @@ static void names_are_bounded(void **state)
 	shk_schedulers_free(schedulers);
 }
 
-static void pods_of_nobody_s_namespaces_share_no_room(void **state)
+static void pods_of_nobody_s_namespaces_share_no_room(void **)
 {
 	const struct shk_tenant vision = {.name = "vision"};
 	const struct shk_identity mapped = {
 	    .tenant = &vision, .tenant_name = "vision", .domain = "research"};
 	const struct shk_identity unmapped = {.tenant_name = "default", .domain = "namespace a"};
 
-	(void)state;
 	assert_string_equal(shk_waitlist_group(&mapped), "vision");
 	assert_string_equal(shk_waitlist_group(&unmapped), "namespace a");
 }
 
-static void the_latest_changes_are_remembered(void **state)
+static void the_latest_changes_are_remembered(void **)
 {
 	struct shk_waitlist *list = shk_waitlist_new();
 	struct shk_saying sayings[SHK_SAYINGS];
 
-	(void)state;
 	shk_waitlist_said(list, "u1", SHK_REASON_CARDS_BUSY, "x", 1); /* nobody asked about it */
 	assert_int_equal(shk_waitlist_sayings(list, "u1", sayings), 0);
 	ask(list, "u1", "a");
@@ -174,11 +167,10 @@ static void assert_waited(struct shk_waitlist *list, int64_t now_s, int64_t wait
 	assert_int_equal(wait.held_by, held_by);
 }
 
-static void what_refused_a_pod_longest_held_it(void **state)
+static void what_refused_a_pod_longest_held_it(void **)
 {
 	struct shk_waitlist *list = shk_waitlist_new();
 
-	(void)state;
 	assert_waited(list, 100, 0, SHK_UNDECIDED);
 	ask(list, "u1", "a");
 	assert_waited(list, 100, 0, SHK_UNDECIDED);
@@ -199,12 +191,11 @@ static void what_refused_a_pod_longest_held_it(void **state)
 	shk_waitlist_free(list);
 }
 
-static void a_pod_that_was_put_off_is_taken_once_it_is_due(void **state)
+static void a_pod_that_was_put_off_is_taken_once_it_is_due(void **)
 {
 	struct shk_waitlist *list = shk_waitlist_new();
 	struct shk_arena arena = {0};
 
-	(void)state;
 	shk_waitlist_put_off(list, "again", 10);
 	shk_waitlist_put_off(list, "due", 20);
 	shk_waitlist_put_off(list, "again", 30);

@@ -33,13 +33,12 @@ static unsigned char *take_and_dirty(struct shk_arena *arena, size_t size)
 	return data;
 }
 
-static void memory_is_aligned_zeroed_and_apart(void **state)
+static void memory_is_aligned_zeroed_and_apart(void **)
 {
 	static const size_t first_sizes[] = {0, 1, 16, 100, 4096, (size_t)1 << 20, (size_t)3 << 20};
 	static const size_t sizes[] = {0,     1, 15,      16, 17, 1000,  5000,
 				       70000, 1, 2000000, 1,  0,  900000};
 
-	(void)state;
 	for (size_t i = 0; i < N(first_sizes); i++) {
 		struct shk_arena arena;
 		unsigned char *taken[N(sizes)];
@@ -57,11 +56,10 @@ static void memory_is_aligned_zeroed_and_apart(void **state)
 	}
 }
 
-static void small_requests_share_a_block(void **state)
+static void small_requests_share_a_block(void **)
 {
 	struct shk_arena arena;
 
-	(void)state;
 	shk_arena_init(&arena, 64 + 2 * SHK_ARENA_REDZONE);
 	take_and_dirty(&arena, 16);
 
@@ -81,12 +79,11 @@ static void small_requests_share_a_block(void **state)
 	shk_arena_fini(&arena);
 }
 
-static void blocks_stop_growing_at_a_mebibyte(void **state)
+static void blocks_stop_growing_at_a_mebibyte(void **)
 {
 	const size_t mebibyte = (size_t)1 << 20;
 	struct shk_arena arena;
 
-	(void)state;
 	shk_arena_init(&arena, mebibyte * 2 / 3);
 	take_and_dirty(&arena, mebibyte / 2);
 	take_and_dirty(&arena, mebibyte - SHK_ARENA_REDZONE);
@@ -104,11 +101,10 @@ static void blocks_stop_growing_at_a_mebibyte(void **state)
 	shk_arena_fini(&arena);
 }
 
-static void used_counts_what_was_handed_out(void **state)
+static void used_counts_what_was_handed_out(void **)
 {
 	struct shk_arena arena;
 
-	(void)state;
 	shk_arena_init(&arena, 0);
 	assert_int_equal(arena.used, 0);
 	shk_arena_alloc(&arena, 1);
@@ -123,14 +119,13 @@ static void used_counts_what_was_handed_out(void **state)
 }
 
 /* Each list of requests, then a reset: the block of the largest is the one that stays. */
-static void adopted_memory_outlives_its_first_arena(void **state)
+static void adopted_memory_outlives_its_first_arena(void **)
 {
 	struct shk_arena first = {0};
 	struct shk_arena heirs[2] = {{0}, {0}};
 	const char *text = shk_arena_strdup(&first, "kept");
 	size_t size = shk_arena_size(&first);
 
-	(void)state;
 	shk_arena_adopt(&heirs[0], &first);
 	assert_int_equal(shk_arena_size(&first), 0);
 	(void)shk_arena_alloc(&heirs[1], 1);
@@ -142,7 +137,7 @@ static void adopted_memory_outlives_its_first_arena(void **state)
 	shk_arena_fini(&heirs[1]);
 }
 
-static void reset_keeps_the_largest_block(void **state)
+static void reset_keeps_the_largest_block(void **)
 {
 	static const size_t requests[][4] = {
 	    {1},
@@ -153,7 +148,6 @@ static void reset_keeps_the_largest_block(void **state)
 	    {4096, 4096, 4096, 4096},
 	};
 
-	(void)state;
 	for (size_t i = 0; i < N(requests); i++) {
 		struct shk_arena arena;
 		size_t largest = 0;
@@ -177,11 +171,10 @@ static void reset_keeps_the_largest_block(void **state)
 	}
 }
 
-static void zeroed_and_finished_arenas_work(void **state)
+static void zeroed_and_finished_arenas_work(void **)
 {
 	struct shk_arena arena = {0};
 
-	(void)state;
 	shk_arena_fini(&arena);
 	shk_arena_reset(&arena);
 	assert_null(arena.head);
@@ -191,11 +184,9 @@ static void zeroed_and_finished_arenas_work(void **state)
 	shk_arena_fini(&arena);
 }
 
-static void typed_helpers(void **state)
+static void typed_helpers(void **)
 {
 	struct shk_arena arena = {0};
-
-	(void)state;
 
 	int *one = SHK_NEW(&arena, int);
 	uint64_t *many = SHK_NEW_ARRAY(&arena, 100, uint64_t);
@@ -206,13 +197,12 @@ static void typed_helpers(void **state)
 	shk_arena_fini(&arena);
 }
 
-static void arrays_grow(void **state)
+static void arrays_grow(void **)
 {
 	struct shk_arena arena = {0};
 	size_t *items = NULL;
 	size_t cap = 0;
 
-	(void)state;
 	for (size_t n = 0; n < 100; n++) {
 		items = shk_arena_grow(&arena, items, n, &cap, sizeof *items);
 		assert_true(cap > n && cap <= 2 * n + 8);
@@ -224,12 +214,10 @@ static void arrays_grow(void **state)
 	shk_arena_fini(&arena);
 }
 
-static void strings_are_copied(void **state)
+static void strings_are_copied(void **)
 {
 	struct shk_arena arena = {0};
 	char text[] = "text";
-
-	(void)state;
 
 	char *copy = shk_arena_strdup(&arena, text);
 	char *part = shk_arena_strndup(&arena, text, 2);
@@ -280,9 +268,8 @@ static void overflow_a_string(void)
 	shk_arena_strndup(&arena, "", huge * 2 + 1);
 }
 
-static void impossible_sizes_abort(void **state)
+static void impossible_sizes_abort(void **)
 {
-	(void)state;
 	assert_true(dies(ask_too_much));
 	assert_true(dies(ask_beyond_addresses));
 	assert_true(dies(overflow_an_array));
@@ -316,11 +303,10 @@ static bool is_caught(size_t size, size_t offset, bool is_reset)
 }
 
 /* In other builds, these writes stay inside the block and go unnoticed. */
-static void address_sanitizer_sees_inside_a_block(void **state)
+static void address_sanitizer_sees_inside_a_block(void **)
 {
 	const bool is_sanitized = SHK_ARENA_REDZONE > 0;
 
-	(void)state;
 	assert_false(is_caught(5, 4, false));
 	assert_int_equal(is_caught(5, 5, false), is_sanitized);
 	assert_int_equal(is_caught(32, 32, false), is_sanitized);

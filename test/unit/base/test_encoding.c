@@ -10,7 +10,7 @@
 
 #define BYTES(text) {text, sizeof(text) - 1}
 
-static void test_conversion(void **state)
+static void test_conversion(void **)
 {
 	static const struct {
 		struct shk_sv text;
@@ -29,7 +29,6 @@ static void test_conversion(void **state)
 	    {BYTES("\xFF\xFE\n\0\0\xDEx\0"), NULL},
 	};
 
-	(void)state;
 	for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
 		struct shk_buf text = {0};
 		struct shk_error err;

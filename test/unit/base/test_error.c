@@ -19,22 +19,20 @@ static void fill_with(char *buf, size_t size, const char *unit)
 	buf[size - 1] = '\0';
 }
 
-static void set_fills_text_and_clears_pointer(void **state)
+static void set_fills_text_and_clears_pointer(void **)
 {
 	struct shk_error err = {.pointer = "/old", .text = "old"};
 
-	(void)state;
 	assert_int_equal(shk_error_set(&err, SHK_E_IO, "read %s: %d", "file", 5), SHK_E_IO);
 	assert_int_equal(err.status, SHK_E_IO);
 	assert_string_equal(err.text, "read file: 5");
 	assert_string_equal(err.pointer, "");
 }
 
-static void at_keeps_the_place(void **state)
+static void at_keeps_the_place(void **)
 {
 	struct shk_error err = {0};
 
-	(void)state;
 	assert_int_equal(shk_error_at(&err, SHK_E_INPUT, "/spec", "no %c", 'x'), SHK_E_INPUT);
 	assert_string_equal(err.pointer, "/spec");
 	assert_string_equal(err.text, "no x");
@@ -42,11 +40,10 @@ static void at_keeps_the_place(void **state)
 	assert_string_equal(err.pointer, "");
 }
 
-static void arguments_may_be_the_error_itself(void **state)
+static void arguments_may_be_the_error_itself(void **)
 {
 	struct shk_error err = {.status = SHK_E_IO, .pointer = "/a", .text = "inner"};
 
-	(void)state;
 	shk_error_at(&err, SHK_E_INPUT, err.pointer, "outer (%s)", err.text);
 	assert_string_equal(err.pointer, "/a");
 	assert_string_equal(err.text, "outer (inner)");
@@ -56,11 +53,10 @@ static void arguments_may_be_the_error_itself(void **state)
 	assert_string_equal(err.pointer, "/a/a");
 }
 
-static void wrap_and_under_prepend(void **state)
+static void wrap_and_under_prepend(void **)
 {
 	struct shk_error err = {.status = SHK_E_BUSY, .pointer = "/name", .text = "taken"};
 
-	(void)state;
 	assert_int_equal(shk_error_wrap(&err, "bind %s", "pod"), SHK_E_BUSY);
 	assert_string_equal(err.text, "bind pod: taken");
 	assert_string_equal(err.pointer, "/name");
@@ -69,12 +65,11 @@ static void wrap_and_under_prepend(void **state)
 	assert_string_equal(err.text, "bind pod: taken");
 }
 
-static void long_texts_lose_their_end(void **state)
+static void long_texts_lose_their_end(void **)
 {
 	struct shk_error err = {0};
 	char text[600];
 
-	(void)state;
 	fill_with(text, sizeof text, "x");
 	shk_error_at(&err, SHK_E_INPUT, text, "%s", text);
 	assert_int_equal(strlen(err.text), sizeof err.text - 1);
@@ -114,29 +109,27 @@ static void check_cut(const char *unit, size_t offset)
 	assert_true(strlen(printed) + whole >= sizeof printed);
 }
 
-static void cuts_never_tear_utf8(void **state)
+static void cuts_never_tear_utf8(void **)
 {
 	static const char *const units[] = {"x", "\xC3\xA9", "\xE2\x82\xAC", "\xF0\x9F\x98\x80"};
 
-	(void)state;
 	for (size_t i = 0; i < N(units); i++) {
 		for (size_t offset = 0; offset < 4; offset++)
 			check_cut(units[i], offset);
 	}
 }
 
-static void a_text_of_stray_tails_is_left_alone(void **state)
+static void a_text_of_stray_tails_is_left_alone(void **)
 {
 	struct shk_error err = {0};
 	char text[600];
 
-	(void)state;
 	fill_with(text, sizeof text, "\x80");
 	shk_error_set(&err, SHK_E_INPUT, "%s", text);
 	assert_int_equal(strlen(err.text), sizeof err.text - 1);
 }
 
-static void print_joins_place_and_text(void **state)
+static void print_joins_place_and_text(void **)
 {
 	static const struct {
 		const char *pointer;
@@ -150,7 +143,6 @@ static void print_joins_place_and_text(void **state)
 	    {"/a", "text", 1, ""},
 	};
 
-	(void)state;
 	for (size_t i = 0; i < N(cases); i++) {
 		struct shk_error err = {0};
 		char buf[64];
@@ -168,9 +160,8 @@ static void set_ok(void)
 	shk_error_set(&err, SHK_OK, "fine");
 }
 
-static void ok_is_no_error(void **state)
+static void ok_is_no_error(void **)
 {
-	(void)state;
 	assert_true(dies(set_ok));
 }
 

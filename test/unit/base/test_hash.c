@@ -21,9 +21,8 @@ static const struct {
      "248d6a61d20638b8e5c026930c3e6039a33ce45964ff2167f6ecedd419db06c1"},
 };
 
-static void known_digests(void **state)
+static void known_digests(void **)
 {
-	(void)state;
 	for (size_t i = 0; i < N(cases); i++) {
 		char hex[SHK_SHA256_HEX];
 
@@ -32,9 +31,8 @@ static void known_digests(void **state)
 	}
 }
 
-static void two_pieces_hash_as_one(void **state)
+static void two_pieces_hash_as_one(void **)
 {
-	(void)state;
 	for (size_t i = 0; i < N(cases); i++) {
 		size_t len = strlen(cases[i].text);
 
@@ -49,20 +47,18 @@ static void two_pieces_hash_as_one(void **state)
 	}
 }
 
-static void nothing_may_be_null(void **state)
+static void nothing_may_be_null(void **)
 {
 	char hex[SHK_SHA256_HEX];
 
-	(void)state;
 	shk_sha256_hex(NULL, 0, hex);
 	assert_string_equal(hex, cases[0].hex);
 }
 
-static void hex_digits(void **state)
+static void hex_digits(void **)
 {
 	char hex[9] = "........";
 
-	(void)state;
 	shk_hex((const uint8_t[]){0x00, 0x0f, 0xa9, 0xff}, 4, hex);
 	assert_string_equal(hex, "000fa9ff");
 	shk_hex(NULL, 0, hex);

@@ -11,12 +11,11 @@
 
 #define HOUR INT64_C(3600)
 
-static void sevenths_make_whole_ones(void **state)
+static void sevenths_make_whole_ones(void **)
 {
 	struct shk_hours sum = {0, 0};
 	char text[32];
 
-	(void)state;
 	for (int i = 0; i < 7; i++)
 		shk_hours_add(&sum, SHK_PARTS / 7, 5 * HOUR + 1);
 	assert_int_equal(sum.units, 5 * HOUR + 1);
@@ -26,26 +25,24 @@ static void sevenths_make_whole_ones(void **state)
 	assert_int_equal(sum.rest, 1);
 }
 
-static void order_is_that_of_numbers(void **state)
+static void order_is_that_of_numbers(void **)
 {
 	const struct shk_hours less = {5, 7};
 	const struct shk_hours more = {5, 8};
 	const struct shk_hours most = {6, 0};
 
-	(void)state;
 	assert_true(shk_hours_compare(&less, &more) < 0);
 	assert_true(shk_hours_compare(&most, &more) > 0);
 	assert_int_equal(shk_hours_compare(&most, &most), 0);
 }
 
-static void hundredths(void **state)
+static void hundredths(void **)
 {
 	const struct shk_hours whole = {10, 5};
 	const struct shk_hours nearly = {10, 4};
 	const struct shk_hours more = {25, 0};
 	const struct shk_hours nothing = {0, 0};
 
-	(void)state;
 	assert_int_equal(shk_hours_percent(&nearly, &whole), 99);
 	assert_int_equal(shk_hours_percent(&whole, &whole), 100);
 	assert_int_equal(shk_hours_percent(&more, &whole), 250);
@@ -53,11 +50,10 @@ static void hundredths(void **state)
 	assert_int_equal(shk_hours_percent(&nothing, &nothing), 100);
 }
 
-static void sums_stay_at_the_top(void **state)
+static void sums_stay_at_the_top(void **)
 {
 	struct shk_hours sum = {0, 0};
 
-	(void)state;
 	for (int i = 0; i < 40; i++)
 		shk_hours_add(&sum, INT64_MAX, INT64_C(3660) * SHK_DAY_S);
 	assert_int_equal(sum.units, INT64_MAX);
@@ -66,7 +62,7 @@ static void sums_stay_at_the_top(void **state)
 	assert_int_equal(sum.rest, 0);
 }
 
-static void printed_in_hours(void **state)
+static void printed_in_hours(void **)
 {
 	static const struct {
 		struct shk_hours sum;
@@ -81,7 +77,6 @@ static void printed_in_hours(void **state)
 	    {{INT64_MAX, 0}, "2562047788015215.502"},
 	};
 
-	(void)state;
 	for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
 		char text[32];
 
@@ -90,11 +85,10 @@ static void printed_in_hours(void **state)
 	}
 }
 
-static void shares_of_a_period(void **state)
+static void shares_of_a_period(void **)
 {
 	const struct shk_period period = {100, 200};
 
-	(void)state;
 	assert_int_equal(shk_period_share(&period, 0, 100), 0);
 	assert_int_equal(shk_period_share(&period, 50, 101), 1);
 	assert_int_equal(shk_period_share(&period, 0, 1000), 100);
@@ -115,11 +109,10 @@ static int64_t at(const char *text)
 	return s;
 }
 
-static void calendar(void **state)
+static void calendar(void **)
 {
 	struct shk_period period = shk_period_month(at("2028-02-29T23:59:59Z"));
 
-	(void)state;
 	assert_int_equal(period.from_s, at("2028-02-01T00:00:00Z"));
 	assert_int_equal(period.to_s, at("2028-03-01T00:00:00Z"));
 	period = shk_period_month(at("2026-12-01T00:00:00Z"));

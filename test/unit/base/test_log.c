@@ -24,17 +24,15 @@ static FILE *sink;
 static int real_stderr;
 static char got[16384];
 
-static int open_sink(void **state)
+static int open_sink(void **)
 {
-	(void)state;
 	sink = tmpfile();
 	real_stderr = dup(STDERR_FILENO);
 	return !sink || real_stderr < 0;
 }
 
-static int close_sink(void **state)
+static int close_sink(void **)
 {
-	(void)state;
 	return close(real_stderr) != 0 || fclose(sink) != 0;
 }
 
@@ -68,7 +66,7 @@ static bool has_shape(const char *text, const char *shape)
 	return true;
 }
 
-static void json_lines(void **state)
+static void json_lines(void **)
 {
 	static const struct {
 		enum shk_log_level level;
@@ -87,7 +85,6 @@ static void json_lines(void **state)
 	     "\"level\":\"info\",\"msg\":\"a\\\"b\\\\c\",\"k\\n\":\"\\\"\\\\\\r\\n\\t\"}\n"},
 	};
 
-	(void)state;
 	shk_log_setup(SHK_LOG_DEBUG, true);
 	for (size_t i = 0; i < N(cases); i++) {
 		listen();
@@ -98,7 +95,7 @@ static void json_lines(void **state)
 	}
 }
 
-static void text_lines(void **state)
+static void text_lines(void **)
 {
 	static const struct {
 		enum shk_log_level level;
@@ -120,7 +117,6 @@ static void text_lines(void **state)
 	    {SHK_LOG_INFO, "m", "k", "\xC3\xA9", "INFO  m k=\"\xC3\xA9\"\n"},
 	};
 
-	(void)state;
 	shk_log_setup(SHK_LOG_DEBUG, false);
 	for (size_t i = 0; i < N(cases); i++) {
 		listen();
@@ -131,9 +127,8 @@ static void text_lines(void **state)
 	}
 }
 
-static void several_pairs_keep_their_order(void **state)
+static void several_pairs_keep_their_order(void **)
 {
-	(void)state;
 	shk_log_setup(SHK_LOG_INFO, true);
 	listen();
 	shk_log(SHK_LOG_INFO, "m", "a", "1", "b", NULL, "#c", "3", NULL);
@@ -144,7 +139,7 @@ static void several_pairs_keep_their_order(void **state)
 
 #define FFFD "\xEF\xBF\xBD"
 
-static void characters(void **state)
+static void characters(void **)
 {
 	static const struct {
 		const char *raw;
@@ -179,7 +174,6 @@ static void characters(void **state)
 	    {"\xFF", FFFD},
 	};
 
-	(void)state;
 	shk_log_setup(SHK_LOG_INFO, true);
 	for (size_t i = 0; i < N(cases); i++) {
 		char expected[64];
@@ -193,7 +187,7 @@ static void characters(void **state)
 	}
 }
 
-static void numbers_stay_numbers(void **state)
+static void numbers_stay_numbers(void **)
 {
 	static const struct {
 		const char *value;
@@ -218,7 +212,6 @@ static void numbers_stay_numbers(void **state)
 	    {"12345678901234567890123456789012345678901", false},
 	};
 
-	(void)state;
 	shk_log_setup(SHK_LOG_INFO, true);
 	for (size_t i = 0; i < N(cases); i++) {
 		const char *quote = cases[i].is_bare ? "" : "\"";
@@ -244,12 +237,11 @@ static char *repeated(const char *unit, size_t n)
 	return text;
 }
 
-static void long_values_are_cut(void **state)
+static void long_values_are_cut(void **)
 {
 	static const char *const units[] = {"x",   "\n", "\x01", "\xC3\xA9", "\xF0\x9F\x98\x80",
 					    "\xFF"};
 
-	(void)state;
 	shk_log_setup(SHK_LOG_INFO, true);
 	for (size_t i = 0; i < N(units); i++) {
 		char *text = repeated(units[i], 100000);
@@ -265,11 +257,10 @@ static void long_values_are_cut(void **state)
 	}
 }
 
-static void what_does_not_fit_is_counted(void **state)
+static void what_does_not_fit_is_counted(void **)
 {
 	char *text = repeated("x", 3000);
 
-	(void)state;
 	shk_log_setup(SHK_LOG_INFO, true);
 	listen();
 	shk_log(SHK_LOG_INFO, text, "a", text, "b", text, "c", text, "d", text, "e", "small", NULL);
@@ -289,13 +280,12 @@ static void what_does_not_fit_is_counted(void **state)
 	test_free(text);
 }
 
-static void levels(void **state)
+static void levels(void **)
 {
 	static const char *const names[] = {"debug", "info", "warn", "error"};
 	static const char *const wrong[] = {"", "INFO", "warning", "inf", "infos", "0"};
 	enum shk_log_level level = SHK_LOG_WARN;
 
-	(void)state;
 	for (size_t i = 0; i < N(wrong); i++)
 		assert_false(shk_log_level_parse(wrong[i], &level));
 	assert_int_equal(level, SHK_LOG_WARN);
@@ -312,9 +302,8 @@ static void levels(void **state)
 	}
 }
 
-static void the_default_is_info_as_text(void **state)
+static void the_default_is_info_as_text(void **)
 {
-	(void)state;
 	assert_false(shk_log_enabled(SHK_LOG_DEBUG));
 	assert_true(shk_log_enabled(SHK_LOG_INFO));
 	listen();
@@ -323,9 +312,8 @@ static void the_default_is_info_as_text(void **state)
 	assert_string_equal(got + TEXT_STAMP, "INFO  m\n");
 }
 
-static void errno_survives(void **state)
+static void errno_survives(void **)
 {
-	(void)state;
 	shk_log_setup(SHK_LOG_INFO, false);
 	listen();
 	assert_int_equal(close(STDERR_FILENO), 0);

@@ -9,13 +9,12 @@
 
 #define N(array) (sizeof(array) / sizeof((array)[0]))
 
-static void an_empty_map_finds_nothing(void **state)
+static void an_empty_map_finds_nothing(void **)
 {
 	struct shk_arena arena = {0};
 	struct shk_map map;
 	uint32_t value = 7;
 
-	(void)state;
 	shk_map_init(&map, &arena, 0);
 	assert_int_equal(map.n_slots, 0);
 	assert_int_equal(arena.used, 0);
@@ -25,13 +24,12 @@ static void an_empty_map_finds_nothing(void **state)
 	shk_arena_fini(&arena);
 }
 
-static void a_key_is_added_once(void **state)
+static void a_key_is_added_once(void **)
 {
 	struct shk_arena arena = {0};
 	struct shk_map map;
 	uint32_t value = 0;
 
-	(void)state;
 	shk_map_init(&map, &arena, 2);
 	assert_true(shk_map_add(&map, "a", 1));
 	assert_false(shk_map_add(&map, "a", 2));
@@ -45,12 +43,11 @@ static void a_key_is_added_once(void **state)
 	shk_arena_fini(&arena);
 }
 
-static void many_keys(void **state)
+static void many_keys(void **)
 {
 	static const size_t expected[] = {0, 1, 6, 7, 100, 5000, 6000};
 	enum { KEYS = 5000 };
 
-	(void)state;
 	for (size_t i = 0; i < N(expected); i++) {
 		struct shk_arena arena = {0};
 		struct shk_map map;
@@ -75,13 +72,12 @@ static void many_keys(void **state)
 	}
 }
 
-static void views_match_whole_keys_only(void **state)
+static void views_match_whole_keys_only(void **)
 {
 	struct shk_arena arena = {0};
 	struct shk_map map;
 	uint32_t value = 0;
 
-	(void)state;
 	shk_map_init(&map, &arena, 0);
 	shk_map_add(&map, "node", 3);
 	assert_true(shk_map_find_sv(&map, (struct shk_sv){.data = "node/x", .len = 4}, &value));
@@ -91,12 +87,11 @@ static void views_match_whole_keys_only(void **state)
 	shk_arena_fini(&arena);
 }
 
-static void keys_are_numbered_as_they_come(void **state)
+static void keys_are_numbered_as_they_come(void **)
 {
 	struct shk_arena arena = {0};
 	struct shk_map map;
 
-	(void)state;
 	shk_map_init(&map, &arena, 0);
 	assert_int_equal(shk_map_number(&map, "b"), 0);
 	assert_int_equal(shk_map_number(&map, "a"), 1);

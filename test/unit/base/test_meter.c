@@ -48,9 +48,8 @@ static void compare(const struct shk_meter *meter, const struct use *uses, size_
 }
 
 /* Whatever comes and goes, and whenever somebody looks: the sum of each use since the first. */
-static void any_history(void **state)
+static void any_history(void **)
 {
-	(void)state;
 	for (int run = 0; run < RUNS; run++) {
 		struct shk_meter meter = {0};
 		struct use uses[PODS];
@@ -72,12 +71,11 @@ static void any_history(void **state)
 	}
 }
 
-static void a_new_period_begins_at_nothing(void **state)
+static void a_new_period_begins_at_nothing(void **)
 {
 	struct shk_meter meter = {0};
 	const struct shk_hours before = {7, 0};
 
-	(void)state;
 	assert_true(shk_meter_is_still(&meter));
 	shk_meter_start(&meter, SHK_PARTS, START - 10, START - 5);
 	shk_meter_credit(&meter, SHK_CALENDAR_MONTH, &before);
@@ -92,22 +90,20 @@ static void a_new_period_begins_at_nothing(void **state)
 	assert_true(shk_meter_is_still(&meter));
 }
 
-static void a_clock_that_is_put_back_takes_nothing_back(void **state)
+static void a_clock_that_is_put_back_takes_nothing_back(void **)
 {
 	struct shk_meter meter = {0};
 
-	(void)state;
 	shk_meter_start(&meter, SHK_PARTS, START, START + 100);
 	shk_meter_stop(&meter, SHK_PARTS, START + 50);
 	assert_int_equal(shk_meter_read(&meter, SHK_CALENDAR_MONTH, START + 60).units, 100);
 	assert_int_equal(shk_meter_read(&meter, SHK_CALENDAR_MONTH, START + 200).units, 100);
 }
 
-static void a_refund_stays_within_the_period(void **state)
+static void a_refund_stays_within_the_period(void **)
 {
 	struct shk_meter meter = {0};
 
-	(void)state;
 	shk_meter_start(&meter, SHK_PARTS, START - 10, START + 3);
 	shk_meter_refund(&meter, SHK_PARTS / 2, START - 4, START + 3);
 	assert_int_equal(shk_meter_read(&meter, SHK_CALENDAR_MONTH, START + 3).units, 1);

@@ -36,7 +36,7 @@ static uint64_t number_after(const char *text, const char *start)
 	return strtoull(at + strlen(start), NULL, 10);
 }
 
-static void everything_is_rendered_from_the_start(void **state)
+static void everything_is_rendered_from_the_start(void **)
 {
 	static const char *const names[] = {
 #define X(symbol, name, help, label, values)                                                       \
@@ -50,7 +50,6 @@ static void everything_is_rendered_from_the_start(void **state)
 	};
 	struct shk_buf out = {0};
 
-	(void)state;
 	shk_metrics_render(&out);
 
 	const char *at = out.data;
@@ -71,11 +70,10 @@ static void everything_is_rendered_from_the_start(void **state)
 	shk_buf_fini(&out);
 }
 
-static void counters_count(void **state)
+static void counters_count(void **)
 {
 	struct shk_buf out = {0};
 
-	(void)state;
 	shk_metric_count(SHK_C_EXTENDER_REQUESTS, 0);
 	shk_metric_count(SHK_C_EXTENDER_REQUESTS, 3);
 	shk_metric_add(SHK_C_EXTENDER_REQUESTS, 3, 41);
@@ -93,7 +91,7 @@ static void counters_count(void **state)
 }
 
 /* One observation each, in the order of the buckets, so that each bucket holds all so far. */
-static void observations_fall_into_buckets(void **state)
+static void observations_fall_into_buckets(void **)
 {
 	static const struct {
 		int64_t us;
@@ -107,7 +105,6 @@ static void observations_fall_into_buckets(void **state)
 	};
 	struct shk_buf out = {0};
 
-	(void)state;
 	for (size_t i = 0; i < N(cases); i++) {
 		char line[128];
 
@@ -131,11 +128,10 @@ static void observations_fall_into_buckets(void **state)
 	shk_buf_fini(&out);
 }
 
-static void histograms_without_labels(void **state)
+static void histograms_without_labels(void **)
 {
 	struct shk_buf out = {0};
 
-	(void)state;
 	shk_metric_observe_us(SHK_H_LEDGER_SECONDS, 0, 700);
 	shk_metrics_render(&out);
 	assert_has_line(out.data,
@@ -156,12 +152,11 @@ static void *count_much(void *unused)
 	return unused;
 }
 
-static void threads_lose_nothing(void **state)
+static void threads_lose_nothing(void **)
 {
 	struct shk_buf out = {0};
 	pthread_t threads[4];
 
-	(void)state;
 	for (size_t i = 0; i < N(threads); i++)
 		assert_int_equal(pthread_create(&threads[i], NULL, count_much, NULL), 0);
 	for (size_t i = 0; i < N(threads); i++)
@@ -173,11 +168,10 @@ static void threads_lose_nothing(void **state)
 	shk_buf_fini(&out);
 }
 
-static void samples_of_others(void **state)
+static void samples_of_others(void **)
 {
 	struct shk_buf out = {0};
 
-	(void)state;
 	shk_metric_head(&out, "shikiri_x", "gauge", "A \\ and a\nbreak and a \".");
 	shk_metric_sample(&out, "shikiri_x", NULL, -3);
 	shk_metric_sample(&out, "shikiri_x", "", INT64_MIN);
@@ -194,11 +188,10 @@ static void samples_of_others(void **state)
 	shk_buf_fini(&out);
 }
 
-static void labels_are_escaped(void **state)
+static void labels_are_escaped(void **)
 {
 	struct shk_buf out = {0};
 
-	(void)state;
 	shk_metric_label(&out, "a", "plain");
 	shk_metric_label(&out, "b", "q\"b\\n\nend");
 	shk_metric_label(&out, "c", "");
@@ -221,9 +214,8 @@ static void observe_wrong_label(void)
 	shk_metric_observe_us(SHK_H_LEDGER_SECONDS, 1, 1);
 }
 
-static void labels_out_of_range_abort(void **state)
+static void labels_out_of_range_abort(void **)
 {
-	(void)state;
 	assert_true(dies(count_wrong_label));
 	assert_true(dies(read_wrong_label));
 	assert_true(dies(observe_wrong_label));

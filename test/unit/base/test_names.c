@@ -82,9 +82,8 @@ static unsigned kinds_of(struct shk_sv text)
 	       (shk_name_is_label_value(text) ? VALUE : 0U);
 }
 
-static void names(void **state)
+static void names(void **)
 {
-	(void)state;
 	for (size_t i = 0; i < N(cases); i++) {
 		if (kinds_of(shk_sv(cases[i].text)) != cases[i].kinds)
 			print_error("\"%s\"\n", cases[i].text);
@@ -93,9 +92,8 @@ static void names(void **state)
 }
 
 /* A terminator within the length is a byte like any other, and nothing beyond it is read. */
-static void lengths_decide(void **state)
+static void lengths_decide(void **)
 {
-	(void)state;
 	assert_int_equal(kinds_of((struct shk_sv){.data = "a\0b", .len = 3}), NONE);
 	assert_int_equal(kinds_of((struct shk_sv){.data = "a\0", .len = 2}), NONE);
 	assert_int_equal(kinds_of((struct shk_sv){.data = "\0", .len = 1}), NONE);

@@ -22,14 +22,13 @@ static uint64_t tell(struct shk_news *news, unsigned topics)
 	return number;
 }
 
-static void each_is_told_what_he_missed(void **state)
+static void each_is_told_what_he_missed(void **)
 {
 	struct shk_news *news = shk_news_new();
 	uint64_t first = shk_news_get(news).last;
 	uint64_t second = tell(news, SHK_TOPIC_NODES | SHK_TOPIC_ALLOCATIONS);
 	uint64_t third = tell(news, SHK_TOPIC_NODES);
 
-	(void)state;
 	assert_true(first < second && second < third);
 	assert_int_equal(since(news, first), SHK_TOPIC_NODES | SHK_TOPIC_ALLOCATIONS);
 	assert_int_equal(since(news, second), SHK_TOPIC_NODES);
@@ -40,12 +39,11 @@ static void each_is_told_what_he_missed(void **state)
 	shk_news_free(news);
 }
 
-static void a_number_of_somebody_else_means_all(void **state)
+static void a_number_of_somebody_else_means_all(void **)
 {
 	struct shk_news *news = shk_news_new();
 	uint64_t first = shk_news_get(news).last;
 
-	(void)state;
 	assert_int_equal(since(news, 0), SHK_TOPIC_ALL);
 	assert_int_equal(since(news, first - 1), SHK_TOPIC_ALL);
 	assert_int_equal(since(news, first + 1), SHK_TOPIC_ALL);

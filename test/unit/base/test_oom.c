@@ -39,12 +39,11 @@ static int abort_child(int error, char said[SAID_SIZE])
 	return status;
 }
 
-static void test_failed_allocation_is_reported(void **state)
+static void test_failed_allocation_is_reported(void **)
 {
 	char said[SAID_SIZE] = "";
 	int status = abort_child(ENOMEM, said);
 
-	(void)state;
 #ifdef __SANITIZE_THREAD__
 	skip(); /* TSan overwrites errno before it calls a signal handler */
 #endif
@@ -52,12 +51,11 @@ static void test_failed_allocation_is_reported(void **state)
 	assert_string_equal(said, "out of memory\n");
 }
 
-static void test_other_aborts_are_unchanged(void **state)
+static void test_other_aborts_are_unchanged(void **)
 {
 	char said[SAID_SIZE] = "";
 	int status = abort_child(EINVAL, said);
 
-	(void)state;
 	assert_true(WIFSIGNALED(status) && WTERMSIG(status) == SIGABRT);
 	assert_string_equal(said, "");
 }

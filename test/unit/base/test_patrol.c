@@ -34,12 +34,11 @@ static void wait_for_looks(struct watch *watch, int n)
 	assert_int_equal(atomic_load(&watch->n_looks), n);
 }
 
-static void sleeps_until_there_is_news(void **state)
+static void sleeps_until_there_is_news(void **)
 {
 	struct watch watch = {.news = shk_news_new()};
 	struct shk_patrol *patrol = shk_patrol_new("test", watch.news, 0, look, &watch);
 
-	(void)state;
 	wait_for_looks(&watch, 1);
 	shk_news_tell(watch.news, SHK_TOPIC_POLICY);
 	wait_for_looks(&watch, 2);
@@ -48,12 +47,11 @@ static void sleeps_until_there_is_news(void **state)
 	shk_news_free(watch.news);
 }
 
-static void lets_news_gather_while_it_rests(void **state)
+static void lets_news_gather_while_it_rests(void **)
 {
 	struct watch watch = {.news = shk_news_new()};
 	struct shk_patrol *patrol = shk_patrol_new("test", watch.news, LONG_MS, look, &watch);
 
-	(void)state;
 	wait_for_looks(&watch, 1);
 	shk_news_tell(watch.news, SHK_TOPIC_POLICY);
 	shk_patrol_free(patrol); /* cuts the rest short, and doesn't look again */

@@ -9,7 +9,7 @@
 
 #include "shikiri/base/shell.h"
 
-static void test_words(void **state)
+static void test_words(void **)
 {
 	char long_text[258] = "";
 	const char *const cases[][2] = {
@@ -27,7 +27,6 @@ static void test_words(void **state)
 	};
 	struct shk_arena arena = {0};
 
-	(void)state;
 	memset(long_text, 'a', sizeof long_text - 1);
 	for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++)
 		assert_string_equal(shk_shell_word(&arena, cases[i][0], "X"), cases[i][1]);

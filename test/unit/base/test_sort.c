@@ -36,11 +36,10 @@ static void shuffle(struct item *items, size_t n, uint64_t seed)
 	}
 }
 
-static void any_length_in_any_order_ends_in_order(void **state)
+static void any_length_in_any_order_ends_in_order(void **)
 {
 	struct item items[MOST];
 
-	(void)state;
 	for (size_t n = 0; n < MOST; n++) {
 		shuffle(items, n, n);
 		shk_sort(items, n, n, sizeof items[0], by_key);
@@ -51,12 +50,11 @@ static void any_length_in_any_order_ends_in_order(void **state)
 	}
 }
 
-static void the_first_are_in_order_and_nothing_is_lost(void **state)
+static void the_first_are_in_order_and_nothing_is_lost(void **)
 {
 	struct item items[MOST];
 	bool is_there[MOST] = {false};
 
-	(void)state;
 	shuffle(items, MOST, 1);
 	shk_sort(items, MOST, 10, sizeof items[0], by_key);
 	for (size_t i = 0; i < 10; i++)
@@ -67,22 +65,20 @@ static void the_first_are_in_order_and_nothing_is_lost(void **state)
 		assert_true(is_there[i]);
 }
 
-static void equal_items_are_kept(void **state)
+static void equal_items_are_kept(void **)
 {
 	struct item items[] = {{2, "a", 0}, {1, "b", 0}, {2, "c", 0}, {1, "d", 0}};
 
-	(void)state;
 	shk_sort(items, 4, 9, sizeof items[0], by_key);
 	assert_true(items[0].key == 1 && items[1].key == 1 && items[2].key == 2);
 	assert_int_equal(items[0].name[0] + items[1].name[0], 'b' + 'd');
 }
 
-static void a_merge_sort_keeps_equal_items_in_order(void **state)
+static void a_merge_sort_keeps_equal_items_in_order(void **)
 {
 	struct item items[MOST];
 	struct item spare[MOST];
 
-	(void)state;
 	for (size_t n = 0; n < MOST; n++) {
 		shuffle(items, n, n);
 		for (size_t i = 0; i < n; i++)
@@ -103,12 +99,11 @@ static int by_key_counted(const void *a, const void *b)
 	return by_key(a, b);
 }
 
-static void a_merge_sort_is_linear_if_one_item_is_out_of_order(void **state)
+static void a_merge_sort_is_linear_if_one_item_is_out_of_order(void **)
 {
 	struct item items[MOST];
 	struct item spare[MOST];
 
-	(void)state;
 	for (size_t i = 0; i < MOST; i++)
 		items[i] = (struct item){i > 0 ? i : MOST, "name", 0};
 	shk_merge_sort(items, MOST, sizeof items[0], by_key_counted, spare);

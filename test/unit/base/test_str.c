@@ -13,7 +13,7 @@
 
 #define N(array) (sizeof(array) / sizeof((array)[0]))
 
-static void views(void **state)
+static void views(void **)
 {
 	static const struct {
 		const char *a;
@@ -25,7 +25,6 @@ static void views(void **state)
 	    {"ab", "a", false}, {"a", NULL, false}, {"A", "a", false},
 	};
 
-	(void)state;
 	for (size_t i = 0; i < N(cases); i++) {
 		struct shk_sv a = shk_sv(cases[i].a);
 
@@ -36,7 +35,7 @@ static void views(void **state)
 	assert_true(shk_sv_is((struct shk_sv){.data = "abc", .len = 2}, "ab"));
 }
 
-static void strings_compare(void **state)
+static void strings_compare(void **)
 {
 	static const struct {
 		const char *a;
@@ -47,12 +46,11 @@ static void strings_compare(void **state)
 	    {"x", "x", true},   {"x", "y", false}, {"x", "xy", false},
 	};
 
-	(void)state;
 	for (size_t i = 0; i < N(cases); i++)
 		assert_int_equal(shk_str_equals(cases[i].a, cases[i].b), cases[i].is_equal);
 }
 
-static void starts_and_ends(void **state)
+static void starts_and_ends(void **)
 {
 	static const struct {
 		const char *text;
@@ -65,7 +63,6 @@ static void starts_and_ends(void **state)
 	    {"", "a", false, false},    {"aba", "a", true, true},
 	};
 
-	(void)state;
 	for (size_t i = 0; i < N(cases); i++) {
 		assert_int_equal(shk_str_starts(cases[i].text, cases[i].part), cases[i].starts);
 		assert_int_equal(shk_str_ends(cases[i].text, cases[i].part), cases[i].ends);
@@ -73,7 +70,7 @@ static void starts_and_ends(void **state)
 }
 
 /* Published FNV-1a vectors: the values may never change, they order what users see. */
-static void hash_is_fnv_1a(void **state)
+static void hash_is_fnv_1a(void **)
 {
 	static const struct {
 		const char *text;
@@ -84,7 +81,6 @@ static void hash_is_fnv_1a(void **state)
 	    {"foobar", UINT64_C(0x85944171f73967e8)},
 	};
 
-	(void)state;
 	for (size_t i = 0; i < N(cases); i++) {
 		assert_true(shk_str_hash(cases[i].text) == cases[i].hash);
 		assert_true(shk_sv_hash(shk_sv(cases[i].text)) == cases[i].hash);
@@ -92,7 +88,7 @@ static void hash_is_fnv_1a(void **state)
 	assert_true(shk_sv_hash((struct shk_sv){.data = "foobarbaz", .len = 6}) == cases[2].hash);
 }
 
-static void distances(void **state)
+static void distances(void **)
 {
 	static const struct {
 		const char *a;
@@ -116,7 +112,6 @@ static void distances(void **state)
 	    {"minPriority", "maxPriority", 2},
 	};
 
-	(void)state;
 	for (size_t i = 0; i < N(cases); i++) {
 		assert_int_equal(shk_str_distance(cases[i].a, cases[i].b), cases[i].distance);
 		assert_int_equal(shk_str_distance(cases[i].b, cases[i].a), cases[i].distance);
@@ -139,12 +134,11 @@ static size_t plain_distance(const char *a, const char *b)
 }
 
 /* Every pair of words of up to four letters out of two. */
-static void distances_agree_with_the_definition(void **state)
+static void distances_agree_with_the_definition(void **)
 {
 	char words[31][5];
 	size_t n = 0;
 
-	(void)state;
 	for (size_t len = 0; len <= 4; len++) {
 		for (unsigned bits = 0; bits < 1U << len; bits++, n++) {
 			memset(words[n], 0, sizeof words[n]);
@@ -159,7 +153,7 @@ static void distances_agree_with_the_definition(void **state)
 	}
 }
 
-static void nearest(void **state)
+static void nearest(void **)
 {
 	static const char *const names[] = {"filter", "prioritize", "bind", "bond"};
 	static const struct {
@@ -170,7 +164,6 @@ static void nearest(void **state)
 	    {"priority", "prioritize"}, {"pri", NULL},   {"preemption", NULL}, {"xxxter", "filter"},
 	};
 
-	(void)state;
 	for (size_t i = 0; i < N(cases); i++) {
 		const char *found = shk_str_nearest(cases[i].text, names, N(names));
 
@@ -179,22 +172,20 @@ static void nearest(void **state)
 	assert_null(shk_str_nearest("a", NULL, 0));
 }
 
-static void sorting(void **state)
+static void sorting(void **)
 {
 	const char *names[] = {"b", "", "ab", "a", "B"};
 	static const char *const sorted[] = {"", "B", "a", "ab", "b"};
 
-	(void)state;
 	qsort(names, N(names), sizeof names[0], shk_str_compare);
 	for (size_t i = 0; i < N(names); i++)
 		assert_string_equal(names[i], sorted[i]);
 }
 
-static void buffer_grows_and_stays_terminated(void **state)
+static void buffer_grows_and_stays_terminated(void **)
 {
 	struct shk_buf buf = {0};
 
-	(void)state;
 	shk_buf_fini(&buf);
 	shk_buf_clear(&buf);
 	assert_null(buf.data);
@@ -219,11 +210,10 @@ static void buffer_grows_and_stays_terminated(void **state)
 	assert_int_equal(buf.cap, 0);
 }
 
-static void buffer_crosses_its_capacities(void **state)
+static void buffer_crosses_its_capacities(void **)
 {
 	struct shk_buf buf = {0};
 
-	(void)state;
 	for (size_t i = 0; i < 1000; i++) {
 		shk_buf_printf(&buf, "%03zu", i);
 		assert_int_equal(buf.len, 3 * (i + 1));
@@ -235,11 +225,10 @@ static void buffer_crosses_its_capacities(void **state)
 	shk_buf_fini(&buf);
 }
 
-static void reserved_memory_does_not_move(void **state)
+static void reserved_memory_does_not_move(void **)
 {
 	struct shk_buf buf = {0};
 
-	(void)state;
 	shk_buf_reserve(&buf, 1000);
 	assert_string_equal(buf.data, "");
 
@@ -267,16 +256,14 @@ static void reserve_too_much(void)
 	shk_buf_reserve(&buf, huge / 4 - 1);
 }
 
-static void impossible_sizes_abort(void **state)
+static void impossible_sizes_abort(void **)
 {
-	(void)state;
 	assert_true(dies(reserve_beyond_addresses));
 	assert_true(dies(reserve_too_much));
 }
 
-static void hex_digits_are_read_in_both_cases(void **state)
+static void hex_digits_are_read_in_both_cases(void **)
 {
-	(void)state;
 	assert_int_equal(shk_hex_digit('0'), 0);
 	assert_int_equal(shk_hex_digit('9'), 9);
 	assert_int_equal(shk_hex_digit('a'), 10);

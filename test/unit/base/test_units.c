@@ -157,18 +157,17 @@ static const struct parse_case integer_cases[] = {
     {"1\xC2\xB5", false, 0},
 };
 
-static void quantity_integers(void **state)
+static void quantity_integers(void **)
 {
 	int64_t value = UNTOUCHED;
 
-	(void)state;
 	check_parser(shk_quantity_integer, integer_cases, N(integer_cases));
 	assert_false(shk_quantity_integer((struct shk_sv){.data = "1\0", .len = 2}, &value));
 	assert_true(shk_quantity_integer((struct shk_sv){.data = "123", .len = 2}, &value));
 	assert_true(value == 12);
 }
 
-static void quantity_millis(void **state)
+static void quantity_millis(void **)
 {
 	static const struct parse_case cases[] = {
 	    {"0", true, 0},
@@ -205,11 +204,10 @@ static void quantity_millis(void **state)
 	    {" 1", false, 0},
 	};
 
-	(void)state;
 	check_parser(shk_quantity_milli, cases, N(cases));
 }
 
-static void quantity_wholes(void **state)
+static void quantity_wholes(void **)
 {
 	static const struct parse_case cases[] = {
 	    {"0", true, 0},
@@ -228,11 +226,10 @@ static void quantity_wholes(void **state)
 	    {"1GB", false, 0},
 	};
 
-	(void)state;
 	check_parser(shk_quantity_whole, cases, N(cases));
 }
 
-static void decimals(void **state)
+static void decimals(void **)
 {
 	static const struct parse_case cases[] = {
 	    {"0", true, 0},
@@ -269,11 +266,10 @@ static void decimals(void **state)
 	    {"1.a", false, 0},
 	};
 
-	(void)state;
 	check_parser(shk_decimal_micro, cases, N(cases));
 }
 
-static void decimals_as_parts(void **state)
+static void decimals_as_parts(void **)
 {
 	static const struct parse_case cases[] = {
 	    {"0", true, 0},
@@ -289,18 +285,16 @@ static void decimals_as_parts(void **state)
 	    {"x", false, 0},
 	};
 
-	(void)state;
 	check_parser(shk_decimal_parts, cases, N(cases));
 }
 
-static void parts_are_divisible(void **state)
+static void parts_are_divisible(void **)
 {
-	(void)state;
 	for (int64_t i = 1; i <= 24; i++)
 		assert_true(SHK_PARTS % i == 0);
 }
 
-static void parts_for_reading(void **state)
+static void parts_for_reading(void **)
 {
 	static const struct {
 		int64_t parts;
@@ -333,7 +327,6 @@ static void parts_for_reading(void **state)
 	    {INT64_MIN, "-1722633126.744", "-1722633126.743505"},
 	};
 
-	(void)state;
 	for (size_t i = 0; i < N(cases); i++) {
 		char buf[32];
 
@@ -362,11 +355,10 @@ static void check_round_trip(int64_t micro)
 	assert_false(strchr(again, '.') && shk_str_ends(again, "0"));
 }
 
-static void exact_inverts_decimals(void **state)
+static void exact_inverts_decimals(void **)
 {
 	const int64_t largest = INT64_C(100000000000000);
 
-	(void)state;
 	for (int64_t micro = 0; micro <= 1000000; micro++)
 		check_round_trip(micro);
 	for (int64_t micro = largest - 100000; micro <= largest; micro++)
@@ -375,11 +367,10 @@ static void exact_inverts_decimals(void **state)
 		check_round_trip(micro);
 }
 
-static void short_buffers_are_respected(void **state)
+static void short_buffers_are_respected(void **)
 {
 	char buf[4] = "....";
 
-	(void)state;
 	shk_parts_exact(SHK_PARTS * 123456, buf, 3);
 	assert_string_equal(buf, "12");
 	assert_int_equal(buf[3], '.');
@@ -389,7 +380,7 @@ static void short_buffers_are_respected(void **state)
 	assert_string_equal(buf, "19");
 }
 
-static void muldiv(void **state)
+static void muldiv(void **)
 {
 	static const struct {
 		int64_t a, b, c, d;
@@ -416,7 +407,6 @@ static void muldiv(void **state)
 	    {INT64_C(1) << 62, INT64_C(1) << 62, 3, INT64_MAX, true, INT64_C(6917529027641081856)},
 	};
 
-	(void)state;
 	for (size_t i = 0; i < N(cases); i++) {
 		int64_t value = UNTOUCHED;
 		bool is_valid = shk_muldiv(cases[i].a, cases[i].b, cases[i].c, cases[i].d, &value);
@@ -440,14 +430,13 @@ static void multiply_negative(void)
 	shk_muldiv(1, -1, 1, 1, &value);
 }
 
-static void muldiv_asserts_its_range(void **state)
+static void muldiv_asserts_its_range(void **)
 {
-	(void)state;
 	assert_true(dies(divide_by_zero));
 	assert_true(dies(multiply_negative));
 }
 
-static void sums(void **state)
+static void sums(void **)
 {
 	static const struct {
 		int64_t a, b;
@@ -466,7 +455,6 @@ static void sums(void **state)
 	    {INT64_MIN, INT64_MIN, false, INT64_MIN},
 	};
 
-	(void)state;
 	for (size_t i = 0; i < N(cases); i++) {
 		int64_t sum = UNTOUCHED;
 
@@ -476,7 +464,7 @@ static void sums(void **state)
 	}
 }
 
-static void durations(void **state)
+static void durations(void **)
 {
 	static const struct parse_case cases[] = {
 	    {"0", true, 0},
@@ -536,11 +524,10 @@ static void durations(void **state)
 	    {"1h-30m", false, 0},
 	};
 
-	(void)state;
 	check_parser(shk_duration_ms, cases, N(cases));
 }
 
-static void durations_printed(void **state)
+static void durations_printed(void **)
 {
 	static const struct {
 		int64_t ms;
@@ -569,7 +556,6 @@ static void durations_printed(void **state)
 	    {INT64_MIN, "-2562047788015h12m55.808s"},
 	};
 
-	(void)state;
 	for (size_t i = 0; i < N(cases); i++) {
 		char buf[32];
 
@@ -578,9 +564,8 @@ static void durations_printed(void **state)
 	}
 }
 
-static void durations_round_trip(void **state)
+static void durations_round_trip(void **)
 {
-	(void)state;
 	for (int64_t ms = 0; ms < INT64_C(9000000000000); ms += ms / 3 + 1) {
 		char buf[32];
 		int64_t again = UNTOUCHED;
@@ -591,7 +576,7 @@ static void durations_round_trip(void **state)
 	}
 }
 
-static void sizes(void **state)
+static void sizes(void **)
 {
 	static const struct parse_case cases[] = {
 	    {"0", true, 0},
@@ -627,11 +612,10 @@ static void sizes(void **state)
 	    {"0x10", false, 0},
 	};
 
-	(void)state;
 	check_parser(shk_size_bytes, cases, N(cases));
 }
 
-static void times(void **state)
+static void times(void **)
 {
 	static const struct parse_case cases[] = {
 	    {"1970-01-01T00:00:00Z", true, 0},
@@ -689,11 +673,10 @@ static void times(void **state)
 	    {NULL, false, 0},
 	};
 
-	(void)state;
 	check_parser(shk_time_parse, cases, N(cases));
 }
 
-static void times_printed(void **state)
+static void times_printed(void **)
 {
 	static const struct {
 		int64_t s;
@@ -709,7 +692,6 @@ static void times_printed(void **state)
 	    {INT64_MIN, "-292277022657-01-27T08:29:52Z"},
 	};
 
-	(void)state;
 	for (size_t i = 0; i < N(cases); i++) {
 		char buf[32];
 
@@ -719,11 +701,10 @@ static void times_printed(void **state)
 }
 
 /* Every day of the years that RFC 3339 has. */
-static void times_round_trip(void **state)
+static void times_round_trip(void **)
 {
 	int64_t day_s = INT64_C(-62167219200);
 
-	(void)state;
 	for (int64_t s = day_s; s < INT64_C(253402300800); s += 86400 + (s / 86400 % 2)) {
 		char buf[32];
 		int64_t again = UNTOUCHED;

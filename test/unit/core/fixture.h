@@ -18,9 +18,8 @@ static struct town town;
 static struct shk_plan_order order;
 static const struct shk_pod *cluster_pods[TOWN_MAX];
 
-static inline int open_cluster(void **state)
+static inline int open_cluster(void **)
 {
-	(void)state;
 	town_open(&town);
 	town_tenant(&town, "a", NULL, "a");
 	town_tenant(&town, "b", NULL, "b");
@@ -28,9 +27,8 @@ static inline int open_cluster(void **state)
 	return 0;
 }
 
-static inline int close_cluster(void **state)
+static inline int close_cluster(void **)
 {
-	(void)state;
 	town_close(&town);
 	return 0;
 }

@@ -5,7 +5,7 @@
 #include "shikiri/core/charge.h"
 #include "shikiri/core/geometry.h"
 
-static void stored_allocations_get_a_model_and_keep_their_sharing(void **state)
+static void stored_allocations_get_a_model_and_keep_their_sharing(void **)
 {
 	static const struct {
 		const char *node;
@@ -22,7 +22,6 @@ static void stored_allocations_get_a_model_and_keep_their_sharing(void **state)
 	    {"renamed", SHK_POOL_CARD, SHK_POOL_CARD, ""},
 	};
 
-	(void)state;
 	town_single(&town, "sliced", 1);
 	town_node(&town, "cpu");
 	town_shared(&town, "renamed", 1, 4);
@@ -39,20 +38,18 @@ static void stored_allocations_get_a_model_and_keep_their_sharing(void **state)
 	}
 }
 
-static void pci_ids_belong_to_the_product_label(void **state)
+static void pci_ids_belong_to_the_product_label(void **)
 {
-	(void)state;
 	assert_int_equal(shk_product_pci_id("NVIDIA-A100-SXM4-40GB"), 0x20B010DE);
 	assert_int_equal(shk_product_pci_id("A100-PCIE-40GB"), 0x20F110DE);
 	assert_int_equal(shk_product_pci_id("Unknown"), 0);
 }
 
-static void right_sizing_needs_a_known_model_and_measurements(void **state)
+static void right_sizing_needs_a_known_model_and_measurements(void **)
 {
 	struct shk_activity row = {.model = H100, .profile = "", .peak_mib = 1024};
 	double saved = 0;
 
-	(void)state;
 	assert_null(shk_activity_right_size(&row, &saved));
 	row.gpu_us = 1000;
 	assert_string_equal(shk_activity_right_size(&row, &saved), "1g.10gb");
@@ -60,14 +57,13 @@ static void right_sizing_needs_a_known_model_and_measurements(void **state)
 	assert_null(shk_activity_right_size(&row, &saved));
 }
 
-static void activity_saturates_and_charges_report_overflow(void **state)
+static void activity_saturates_and_charges_report_overflow(void **)
 {
 	const struct shk_charge huge = {.parts = {INT64_MAX}, .known = {true}};
 	struct shk_charge total = huge;
 	struct shk_activity sum = {.span = {20, 30}, .gpu_us = 1};
 	struct shk_activity row = {0};
 
-	(void)state;
 	shk_activity_charge(&row, &huge, INT64_C(1000000000000), 1000000010);
 	shk_activity_join(&sum, &row);
 	assert_int_equal(sum.gpu_us, INT64_MAX);
@@ -76,9 +72,8 @@ static void activity_saturates_and_charges_report_overflow(void **state)
 	assert_false(shk_charge_add(&total, &huge));
 }
 
-static void a_pod_on_a_deleted_node_is_charged_until_released(void **state)
+static void a_pod_on_a_deleted_node_is_charged_until_released(void **)
 {
-	(void)state;
 	town_settle(&town);
 	const struct shk_alloc *alloc = town_adopt(&town, gpu_pod("p", "a", 2), "deleted");
 

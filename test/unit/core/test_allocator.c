@@ -148,11 +148,10 @@ static void reclaim_skips_borrowers_of_tainted_devices(void **state)
 	}
 }
 
-static void kube_scheduler_preempts_for_cpu_but_not_for_dra_devices(void **state)
+static void kube_scheduler_preempts_for_cpu_but_not_for_dra_devices(void **)
 {
 	struct shk_pod *resident = holder("old", "a", "gpu-0");
 
-	(void)state;
 	add_node();
 	town_settle(&town);
 	add_pod(resident, "n");
@@ -166,12 +165,11 @@ static void kube_scheduler_preempts_for_cpu_but_not_for_dra_devices(void **state
 	}
 }
 
-static void applying_a_claim_again_keeps_its_allocation(void **state)
+static void applying_a_claim_again_keeps_its_allocation(void **)
 {
 	static const struct shk_resource_claim applied[] = {
 	    {.namespace_ = "a", .name = "allocated"}, {.namespace_ = "a", .name = "pending"}};
 
-	(void)state;
 	holder("allocated", "a", "gpu-0");
 	town_claim(&town, gpu_pod("pending", "a", 0), NULL, 0);
 	town_settle(&town);
@@ -232,13 +230,12 @@ static void shared_devices_are_one_pool_whatever_their_class(void **state)
 	}
 }
 
-static void a_pod_that_joins_a_borrowed_claim_is_a_borrower(void **state)
+static void a_pod_that_joins_a_borrowed_claim_is_a_borrower(void **)
 {
 	static const struct shk_device_ask ask = {GPUS, .count = 1};
 	struct shk_pod *first = holder("first", "b", "gpu-0");
 	struct shk_pod *second = gpu_pod("second", "b", 0);
 
-	(void)state;
 	add_node();
 	town_cards(&town, "plugin", 1);
 	town.claims[0].uid = "claim";

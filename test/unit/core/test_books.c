@@ -5,11 +5,10 @@
 
 #include "shikiri/core/books.h"
 
-static void capacity_counts_sound_nodes_only(void **state)
+static void capacity_counts_sound_nodes_only(void **)
 {
 	struct town town;
 
-	(void)state;
 	town_open(&town);
 	town_cards(&town, "n1", 8);
 	town_mig(&town, "n2", "1g.10gb", 7);
@@ -27,7 +26,7 @@ static void capacity_counts_sound_nodes_only(void **state)
 	town_close(&town);
 }
 
-static void adding_and_taking_away_leaves_nothing(void **state)
+static void adding_and_taking_away_leaves_nothing(void **)
 {
 	const struct shk_amount two = {GPU, 2, SHK_POOL_CARD};
 	struct shk_alloc alloc = {
@@ -39,7 +38,6 @@ static void adding_and_taking_away_leaves_nothing(void **state)
 	struct shk_books books;
 	struct shk_books copy;
 
-	(void)state;
 	shk_arena_init(&arena, 0);
 	shk_books_init(&books, &arena);
 	shk_books_alloc(&books, &alloc, +1);
@@ -61,7 +59,7 @@ static void adding_and_taking_away_leaves_nothing(void **state)
 }
 
 /* Each sum may reach what is just below the top, and no more is booked on it. */
-static void what_cannot_be_counted_is_named(void **state)
+static void what_cannot_be_counted_is_named(void **)
 {
 	const int64_t most = INT64_MAX / SHK_PARTS;
 	struct shk_amount amount = {GPU, most + 1, SHK_POOL_CARD};
@@ -72,7 +70,6 @@ static void what_cannot_be_counted_is_named(void **state)
 	struct shk_arena arena;
 	struct shk_books books;
 
-	(void)state;
 	shk_arena_init(&arena, 0);
 	shk_books_init(&books, &arena);
 	assert_string_equal(shk_books_overflow(&books, &alloc), GPU);
@@ -87,14 +84,13 @@ static void what_cannot_be_counted_is_named(void **state)
 	shk_arena_fini(&arena);
 }
 
-static void many_tenants_and_units_grow_the_books(void **state)
+static void many_tenants_and_units_grow_the_books(void **)
 {
 	struct shk_arena arena;
 	struct shk_books books;
 	char tenant[50][16];
 	char resource[50][40];
 
-	(void)state;
 	shk_arena_init(&arena, 0);
 	shk_books_init(&books, &arena);
 	for (int i = 0; i < 50; i++) {
@@ -111,13 +107,12 @@ static void many_tenants_and_units_grow_the_books(void **state)
 }
 
 /* Units that were met in one order and used in another. */
-static void accounts_come_in_any_order(void **state)
+static void accounts_come_in_any_order(void **)
 {
 	struct shk_arena arena;
 	struct shk_books books;
 	struct shk_books copy;
 
-	(void)state;
 	shk_arena_init(&arena, 0);
 	shk_books_init(&books, &arena);
 	for (int i = 0; i < 2 * 40; i++) {
@@ -144,11 +139,10 @@ static void accounts_come_in_any_order(void **state)
 	shk_arena_fini(&arena);
 }
 
-static void each_model_has_its_own_sum(void **state)
+static void each_model_has_its_own_sum(void **)
 {
 	struct town town;
 
-	(void)state;
 	town_open(&town);
 	town_label(&town, town_cards(&town, "n1", 8), "gpu.product", "NVIDIA-A100-SXM4-80GB");
 	town_label(&town, town_cards(&town, "n2", 4), "gpu.product", "NVIDIA-H100-NVL");

@@ -67,7 +67,7 @@ static const char *classes_of(struct town *town, const struct shk_alloc **allocs
 	return said;
 }
 
-static void the_first_stand_on_the_guarantee(void **state)
+static void the_first_stand_on_the_guarantee(void **)
 {
 	static const struct {
 		struct alloc_case allocs[MOST];
@@ -96,7 +96,6 @@ static void the_first_stand_on_the_guarantee(void **state)
 	     "a(b)(c)(d)"},
 	};
 
-	(void)state;
 	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
 		const struct shk_alloc *allocs[MOST];
 		struct town town;
@@ -112,14 +111,13 @@ static void the_first_stand_on_the_guarantee(void **state)
 	}
 }
 
-static void who_is_past_max_runtime_borrows(void **state)
+static void who_is_past_max_runtime_borrows(void **)
 {
 	static const struct alloc_case serving = {"a", 1, 10, 1, 1};
 	static const struct alloc_case other = {"b", 1, 0, 1, 2};
 	const struct shk_alloc *allocs[2];
 	struct town town;
 
-	(void)state;
 	open_town(&town);
 	allocs[0] = alloc_of(&town, &serving);
 	allocs[1] = alloc_of(&town, &other);
@@ -130,7 +128,7 @@ static void who_is_past_max_runtime_borrows(void **state)
 	town_close(&town);
 }
 
-static void a_deferred_allocation_fills_nothing(void **state)
+static void a_deferred_allocation_fills_nothing(void **)
 {
 	static const struct alloc_case later = {"a", 1, 0, 1, 1};
 	static const struct alloc_case entry = {"b", 3, 0, 2, 2};
@@ -138,7 +136,6 @@ static void a_deferred_allocation_fills_nothing(void **state)
 	struct shk_alloc *deferred;
 	struct town town;
 
-	(void)state;
 	open_town(&town);
 	deferred = alloc_of(&town, &later);
 	deferred->is_deferred = true;
@@ -151,14 +148,13 @@ static void a_deferred_allocation_fills_nothing(void **state)
 	town_close(&town);
 }
 
-static void without_a_document_all_is_borrowed(void **state)
+static void without_a_document_all_is_borrowed(void **)
 {
 	static const struct alloc_case many = {"a", 9, 0, 1, 1};
 	enum shk_quota_class quota_class;
 	const struct shk_alloc *alloc;
 	struct town town;
 
-	(void)state;
 	open_town(&town);
 	alloc = alloc_of(&town, &many);
 	quota_class = *shk_classes_find(&town.draft.view, NULL, town.now_s, &alloc, 1, &town.arena);
@@ -170,7 +166,7 @@ static void without_a_document_all_is_borrowed(void **state)
 }
 
 /* Each of the tenant's allocations has one card, and one of them may be borrowed by the books. */
-static void the_books_tell_where_nobody_has_to_look(void **state)
+static void the_books_tell_where_nobody_has_to_look(void **)
 {
 	static const struct {
 		int n;
@@ -183,7 +179,6 @@ static void the_books_tell_where_nobody_has_to_look(void **state)
 	};
 	static const struct alloc_case one = {"a", 1, 0, 1, 1};
 
-	(void)state;
 	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
 		const struct shk_tenant *tenant;
 		struct town town;

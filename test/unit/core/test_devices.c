@@ -78,7 +78,7 @@ static struct shk_pod *given(struct town *town, const char *uid, const char *nam
 	return pod;
 }
 
-static void slices_of_yesterday_dont_count(void **state)
+static void slices_of_yesterday_dont_count(void **)
 {
 	const struct shk_device old[] = {device("p", "a", "a", "", UINT32_MAX),
 					 device("p", "b", "b", "", UINT32_MAX)};
@@ -87,7 +87,6 @@ static void slices_of_yesterday_dont_count(void **state)
 	struct town town;
 	struct town_node *node;
 
-	(void)state;
 	open_town(&town);
 	node = town_node(&town, "n");
 	add(&town, node, DRIVER, "p", 1, old, N(old));
@@ -102,7 +101,7 @@ static void slices_of_yesterday_dont_count(void **state)
 }
 
 /* As a card that may still be cut: all ways to cut it are listed, and one excludes the others. */
-static void who_has_a_part_excludes_what_lies_on_it(void **state)
+static void who_has_a_part_excludes_what_lies_on_it(void **)
 {
 	const struct shk_device devices[] = {
 	    device("n", "gpu-0", "0", "", UINT32_MAX), device("n", "mig-0", "0", "1g.10gb", 1 << 0),
@@ -114,7 +113,6 @@ static void who_has_a_part_excludes_what_lies_on_it(void **state)
 	struct shk_pod *pod;
 	const struct shk_alloc *alloc;
 
-	(void)state;
 	open_town(&town);
 	add(&town, town_node(&town, "n"), DRIVER, "n", 1, devices, N(devices));
 	pod = given(&town, "u", "a", &result, 1);
@@ -131,7 +129,7 @@ static void who_has_a_part_excludes_what_lies_on_it(void **state)
 }
 
 /* Who says nothing may take all of it. */
-static void a_share_costs_what_was_taken(void **state)
+static void a_share_costs_what_was_taken(void **)
 {
 	static const struct {
 		int64_t shares_of;
@@ -145,7 +143,6 @@ static void a_share_costs_what_was_taken(void **state)
 	    {0, 0, 160 << 10, SHK_PARTS},
 	};
 
-	(void)state;
 	for (size_t i = 0; i < N(rows); i++) {
 		struct shk_device card = device("n", "gpu-0", "0", "", UINT32_MAX);
 		struct shk_device_result result = {.resource = CLASS "gpu.nvidia.com",
@@ -171,7 +168,7 @@ static void a_share_costs_what_was_taken(void **state)
 	}
 }
 
-static void a_device_that_nobody_lists_is_a_card(void **state)
+static void a_device_that_nobody_lists_is_a_card(void **)
 {
 	const struct shk_device card = device("n", "gpu-0", "0", "", UINT32_MAX);
 	const struct shk_device_result results[] = {
@@ -189,7 +186,6 @@ static void a_device_that_nobody_lists_is_a_card(void **state)
 	struct shk_pod *pod;
 	const struct shk_alloc *alloc;
 
-	(void)state;
 	open_town(&town);
 	add(&town, town_node(&town, "n"), DRIVER, "n", 1, &card, 1);
 	pod = given(&town, "u", "a", results, N(results));
@@ -200,7 +196,7 @@ static void a_device_that_nobody_lists_is_a_card(void **state)
 	town_close(&town);
 }
 
-static void claims_ask_for_the_most_that_they_may_take(void **state)
+static void claims_ask_for_the_most_that_they_may_take(void **)
 {
 	const struct shk_device cards[] = {device("n", "gpu-0", "0", "", UINT32_MAX),
 					   device("n", "gpu-1", "1", "", UINT32_MAX)};
@@ -228,7 +224,6 @@ static void claims_ask_for_the_most_that_they_may_take(void **state)
 	    {"", 1, 2, {{nic, .count = 4}, {gpu, .count = 1}}},
 	};
 
-	(void)state;
 	for (size_t i = 0; i < N(rows); i++) {
 		struct town town;
 		struct shk_pod *pod;
@@ -247,13 +242,12 @@ static void claims_ask_for_the_most_that_they_may_take(void **state)
 }
 
 /* Else others would be evicted there for a pod that can't come. */
-static void a_device_plugin_serves_no_claims(void **state)
+static void a_device_plugin_serves_no_claims(void **)
 {
 	static const struct shk_device_ask ask = {CLASS "gpu.nvidia.com", .count = 1};
 	struct town town;
 	struct shk_pod *pod;
 
-	(void)state;
 	open_town(&town);
 	town_cards(&town, "plugin", 8);
 	pod = town_pod(&town, "u", "a", "cpu", 0);
@@ -267,7 +261,7 @@ static void a_device_plugin_serves_no_claims(void **state)
 }
 
 /* By whatever name: the allocator may put everybody onto the same one. */
-static void devices_for_several_are_one_pool(void **state)
+static void devices_for_several_are_one_pool(void **)
 {
 	struct shk_device cards[] = {device("n", "gpu-0", "0", "", UINT32_MAX),
 				     device("n", "gpu-1", "1", "", UINT32_MAX)};
@@ -279,7 +273,6 @@ static void devices_for_several_are_one_pool(void **state)
 	struct shk_pod *pod;
 	struct shk_pod *other;
 
-	(void)state;
 	open_town(&town);
 	town.policy.device_classes = &any;
 	town.policy.n_device_classes = 1;
@@ -296,7 +289,7 @@ static void devices_for_several_are_one_pool(void **state)
 }
 
 /* A virtual machine's card by the device plugin, and one for a container by DRA. */
-static void a_pod_may_have_some_of_both(void **state)
+static void a_pod_may_have_some_of_both(void **)
 {
 	static const char *const names[] = {"nvidia.com/pgpu"};
 	const struct shk_device card = device("n", "gpu-0", "0", "", UINT32_MAX);
@@ -307,7 +300,6 @@ static void a_pod_may_have_some_of_both(void **state)
 	struct shk_pod *pod;
 	const struct shk_alloc *alloc;
 
-	(void)state;
 	open_town(&town);
 	town.policy.cards = names;
 	town.policy.n_cards = 1;
@@ -329,13 +321,12 @@ static void a_pod_may_have_some_of_both(void **state)
 }
 
 /* Without the right to see claims nothing tells what the pod was given. Its name does. */
-static void what_cant_be_seen_is_charged_by_name(void **state)
+static void what_cant_be_seen_is_charged_by_name(void **)
 {
 	const struct shk_device card = device("n", "gpu-0", "0", "", UINT32_MAX);
 	struct town town;
 	struct shk_pod *pod;
 
-	(void)state;
 	open_town(&town);
 	add(&town, town_node(&town, "n"), DRIVER, "n", 1, &card, 1);
 	pod = town_pod(&town, "u", "a", GPU, 1);
@@ -348,7 +339,7 @@ static void what_cant_be_seen_is_charged_by_name(void **state)
 	town_close(&town);
 }
 
-static void what_speaks_against_a_claim(void **state)
+static void what_speaks_against_a_claim(void **)
 {
 	static const struct shk_device_ask ask = {CLASS "gpu.nvidia.com", .count = 1};
 	static const struct {
@@ -365,7 +356,6 @@ static void what_speaks_against_a_claim(void **state)
 	};
 	const struct shk_device card = device("n", "gpu-0", "0", "", UINT32_MAX);
 
-	(void)state;
 	for (size_t i = 0; i < N(rows); i++) {
 		const char *names[SHK_CLAIMS_MAX + 1] = {"u", "unseen"};
 		struct shk_resource_claim *claim;
@@ -394,7 +384,7 @@ static void what_speaks_against_a_claim(void **state)
 }
 
 /* Kubelet could read what we can't. */
-static void who_runs_with_a_claim_has_something(void **state)
+static void who_runs_with_a_claim_has_something(void **)
 {
 	static const char *const users[] = {"other", "u"};
 	const struct shk_device_result result = {.resource = CLASS "nic.example.com",
@@ -403,7 +393,6 @@ static void who_runs_with_a_claim_has_something(void **state)
 						 .device = "nic-0"};
 	const struct shk_device card = device("n", "gpu-0", "0", "", UINT32_MAX);
 
-	(void)state;
 	for (int is_read = 0; is_read < 2; is_read++) {
 		struct town town;
 		struct shk_pod *pod;
@@ -426,7 +415,7 @@ static void who_runs_with_a_claim_has_something(void **state)
 }
 
 /* Two classes may stand for one resource, and cover some of the same devices. */
-static void a_shared_slice_is_one_whoever_asks(void **state)
+static void a_shared_slice_is_one_whoever_asks(void **)
 {
 	static const struct shk_device_class both[] = {
 	    {.name = "large", .resource = MIG1 ".shared", .selectors = OF_PROFILE("3g.40gb")},
@@ -438,7 +427,6 @@ static void a_shared_slice_is_one_whoever_asks(void **state)
 	struct town town;
 	const struct shk_pool *pool;
 
-	(void)state;
 	open_town(&town);
 	town.policy.device_classes = both;
 	town.policy.n_device_classes = N(both);
@@ -455,7 +443,7 @@ static void a_shared_slice_is_one_whoever_asks(void **state)
 	town_close(&town);
 }
 
-static void who_was_refused_there_stays_away(void **state)
+static void who_was_refused_there_stays_away(void **)
 {
 	static const char *const barred[] = {"else", "n"};
 	const struct shk_device card = device("n", "gpu-0", "0", "", UINT32_MAX);
@@ -470,7 +458,6 @@ static void who_was_refused_there_stays_away(void **state)
 					.n_barred = N(barred),
 					.barred_for = SHK_REASON_TRUST_BOUNDARY};
 
-	(void)state;
 	open_town(&town);
 	add(&town, town_node(&town, "n"), DRIVER, "n", 1, &card, 1);
 	town_settle(&town);
@@ -482,7 +469,7 @@ static void who_was_refused_there_stays_away(void **state)
 }
 
 /* Others on the same device are neighbours, whatever they called it; those beside it aren't. */
-static void trust_ends_at_the_device(void **state)
+static void trust_ends_at_the_device(void **)
 {
 	const struct shk_device cards[] = {device("n", "gpu-0", "0", "", UINT32_MAX),
 					   device("n", "gpu-1", "1", "", UINT32_MAX)};
@@ -491,7 +478,6 @@ static void trust_ends_at_the_device(void **state)
 	struct town town;
 	struct shk_pod *pod;
 
-	(void)state;
 	open_town(&town);
 	add(&town, town_node(&town, "n"), DRIVER, "n", 1, cards, N(cards));
 	pod = given(&town, "u", "a", &result, 1);

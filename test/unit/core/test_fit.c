@@ -9,7 +9,7 @@ static const struct shk_requirement requirements[] = {
 static const struct shk_node_term terms[] = {{.labels = {requirements, 2}},
 					     {.labels = {&requirements[1], 1}}};
 
-static void explains_the_first_failing_filter(void **state)
+static void explains_the_first_failing_filter(void **)
 {
 	static const struct {
 		const char *words;
@@ -28,7 +28,6 @@ static void explains_the_first_failing_filter(void **state)
 	    {"17 GiB of memory, 16 GiB free", .load = {64000, GIB(17), 0, 0}},
 	};
 
-	(void)state;
 	town_cards(&town, "n", 8)->facts.load.memory_bytes = GIB(16);
 	town_settle(&town);
 	for (size_t i = 0; i < N(rows); i++) {
@@ -82,13 +81,12 @@ static void node_name_skips_all_but_no_execute_taints(void **state)
 	}
 }
 
-static void reports_every_failing_filter(void **state)
+static void reports_every_failing_filter(void **)
 {
 	const struct shk_pod pod = {.node_name = "other", .load.cpu_milli = 65000};
 	const struct shk_claim claim = {.pod = &pod};
 	uint64_t reasons = 0;
 
-	(void)state;
 	town_cards(&town, "n", 8);
 	town_settle(&town);
 	assert_int_equal(shk_fit_check(&claim, town_find(&town, "n"), &reasons),
@@ -97,7 +95,7 @@ static void reports_every_failing_filter(void **state)
 				      UINT64_C(1) << SHK_REASON_INSUFFICIENT_RESOURCES);
 }
 
-static void gt_and_lt_compare_with_exactly_one_integer(void **state)
+static void gt_and_lt_compare_with_exactly_one_integer(void **)
 {
 	static const struct {
 		const char *label;
@@ -109,7 +107,6 @@ static void gt_and_lt_compare_with_exactly_one_integer(void **state)
 	    {"x", 1, false, false}, {"7", 0, false, false},
 	};
 
-	(void)state;
 	for (size_t i = 0; i < N(rows); i++) {
 		const struct shk_labels labels = {&(struct shk_pair){"k", rows[i].label}, 1};
 		struct shk_requirement requirement = {"k", SHK_SELECTOR_ABOVE, eight,
@@ -122,9 +119,8 @@ static void gt_and_lt_compare_with_exactly_one_integer(void **state)
 	}
 }
 
-static void a_dry_run_names_the_excluded_gpu_node(void **state)
+static void a_dry_run_names_the_excluded_gpu_node(void **)
 {
-	(void)state;
 	town_node(&town, "cpu");
 	town_cards(&town, "empty", 0);
 	town_cards(&town, "n1", 8)->facts.ready = false;

@@ -6,22 +6,20 @@
 
 #include "shikiri/core/geometry.h"
 
-static void the_table_is_whole(void **state)
+static void the_table_is_whole(void **)
 {
 	size_t profiles = 0;
 
-	(void)state;
 	for (size_t i = 0; i < shk_n_products; i++)
 		profiles += shk_products[i].n_profiles;
 	assert_int_equal(shk_n_products, 20);
 	assert_int_equal(profiles, 130);
 }
 
-static void products_are_found_by_label(void **state)
+static void products_are_found_by_label(void **)
 {
 	const struct shk_product_row *a100 = shk_product_find("NVIDIA-A100-SXM4-80GB");
 
-	(void)state;
 	assert_non_null(a100);
 	assert_int_equal(a100->gib, 80);
 	assert_int_equal(a100->compute, 7);
@@ -33,7 +31,7 @@ static void products_are_found_by_label(void **state)
 	assert_null(shk_product_find(""));
 }
 
-static void all_names_of_a_card_find_it(void **state)
+static void all_names_of_a_card_find_it(void **)
 {
 	static const char *const cases[][2] = {
 	    {"NVIDIA-A800-SXM4-80GB", "A100-80GB"}, {"NVIDIA-A800-40GB-Active", "A100-40GB"},
@@ -42,7 +40,6 @@ static void all_names_of_a_card_find_it(void **state)
 	    {"A100-SXM4-40GB", "A100-40GB"}, /* drivers before R470 */
 	};
 
-	(void)state;
 	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
 		const struct shk_product_row *product = shk_product_find(cases[i][0]);
 
@@ -53,12 +50,11 @@ static void all_names_of_a_card_find_it(void **state)
 }
 
 /* One name, two weights: a seventh of an 80 GB card, a quarter of a 40 GB one. */
-static void the_weight_belongs_to_product_and_profile(void **state)
+static void the_weight_belongs_to_product_and_profile(void **)
 {
 	const struct shk_product_row *small = shk_product_find("NVIDIA-A100-SXM4-40GB");
 	const struct shk_product_row *large = shk_product_find("NVIDIA-A100-SXM4-80GB");
 
-	(void)state;
 	assert_int_equal(shk_profile_find(small, "1g.10gb")->memory_units, 2);
 	assert_int_equal(shk_profile_find(small, "1g.10gb")->max_instances, 4);
 	assert_int_equal(shk_profile_find(large, "1g.10gb")->memory_units, 1);
@@ -67,9 +63,8 @@ static void the_weight_belongs_to_product_and_profile(void **state)
 	assert_null(shk_profile_find(large, "1g.10gb+me"));
 }
 
-static void placements_fit_their_card(void **state)
+static void placements_fit_their_card(void **)
 {
-	(void)state;
 	for (size_t i = 0; i < shk_n_products; i++) {
 		const struct shk_product_row *product = &shk_products[i];
 

@@ -8,9 +8,8 @@ static int64_t count(const char *node)
 	return shk_node_count_gpus(town_find(&town, node)->base, NULL, &town.arena);
 }
 
-static void replicas_and_slices_are_not_gpus(void **state)
+static void replicas_and_slices_are_not_gpus(void **)
 {
-	(void)state;
 	town_node(&town, "cpu");
 	town_cards(&town, "whole", 4);
 	town_shared(&town, "shared", 2, 8);

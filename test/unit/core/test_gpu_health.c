@@ -11,7 +11,7 @@ static const struct shk_gpu_fault hotter[2] = {{SHK_GPU_FAULT_HEAT, 1, 95, 0, "G
 static const struct shk_gpu_fault condition[2] = {
     {SHK_GPU_FAULT_CONDITION, -1, 0, 0, "GPUMissing=True"}};
 
-static void faults_last_until_a_reboot(void **state)
+static void faults_last_until_a_reboot(void **)
 {
 	static const struct {
 		struct shk_gpu_health before;
@@ -35,7 +35,6 @@ static void faults_last_until_a_reboot(void **state)
 	    {{"n", "1", NULL, heat, false}, {"1", hotter, true, 0}, {"n", "1", NULL, heat, false}},
 	};
 
-	(void)state;
 	for (size_t i = 0; i < N(rows); i++) {
 		struct shk_gpu_health next =
 		    shk_gpu_health_next(&rows[i].before, &rows[i].seen, &town.arena);
@@ -49,20 +48,18 @@ static void faults_last_until_a_reboot(void **state)
 	}
 }
 
-static void a_list_is_limited(void **state)
+static void a_list_is_limited(void **)
 {
 	struct shk_gpu_faults faults = {0};
 	struct shk_gpu_fault fault = *xid;
 
-	(void)state;
 	for (fault.code = 0; fault.code <= SHK_GPU_FAULTS_MAX; fault.code++)
 		shk_gpu_faults_add(&faults, &fault, &town.arena);
 	assert_int_equal(shk_gpu_faults_size(faults.list), (SHK_GPU_FAULTS_MAX + 1) * sizeof fault);
 }
 
-static void a_page_fault_is_an_application_error(void **state)
+static void a_page_fault_is_an_application_error(void **)
 {
-	(void)state;
 	assert_true(shk_xid_is_from_application(31));
 	assert_false(shk_xid_is_from_application(79));
 }
@@ -96,7 +93,7 @@ static void conditions_cordon_a_limited_share_of_gpu_nodes(void **state)
 	}
 }
 
-static void a_healthy_copy_keeps_the_taints_of_its_pool(void **state)
+static void a_healthy_copy_keeps_the_taints_of_its_pool(void **)
 {
 	const struct shk_taint taints[] = {{"node.kubernetes.io/unreachable", "", "NoExecute"},
 					   {"ToBeDeletedByClusterAutoscaler", "1", "NoSchedule"},
@@ -104,7 +101,6 @@ static void a_healthy_copy_keeps_the_taints_of_its_pool(void **state)
 					   {GPU, "", "NoSchedule"}};
 	struct shk_node_facts facts = {.taints = taints, .n_taints = 4, .unschedulable = true};
 
-	(void)state;
 	shk_node_make_healthy(&facts, &town.arena);
 	assert_true(facts.ready && !facts.unschedulable);
 	assert_int_equal(facts.n_taints, 1);

@@ -12,14 +12,13 @@ static struct shk_gpu_labels read_node(struct town *town, const struct town_node
 	return gpu;
 }
 
-static void alibabas_memory_label_counts_only_in_mib(void **state)
+static void alibabas_memory_label_counts_only_in_mib(void **)
 {
 	static const struct {
 		const char *label;
 		int gib;
 	} rows[] = {{"23028MiB", 23}, {"23GiB", 0}, {"MiB", 0}, {"99999999999MiB", 0}};
 
-	(void)state;
 	for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
 		struct town town;
 		struct town_node *node;
@@ -33,7 +32,7 @@ static void alibabas_memory_label_counts_only_in_mib(void **state)
 	}
 }
 
-static void only_gkes_own_plugin_reveals_the_number_of_gpus(void **state)
+static void only_gkes_own_plugin_reveals_the_number_of_gpus(void **)
 {
 	static const struct {
 		const char *label;
@@ -46,7 +45,6 @@ static void only_gkes_own_plugin_reveals_the_number_of_gpus(void **state)
 	    {"nvidia.com/device-plugin.config", GPU, 0},
 	};
 
-	(void)state;
 	for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
 		struct town town;
 		struct town_node *node;
@@ -61,9 +59,8 @@ static void only_gkes_own_plugin_reveals_the_number_of_gpus(void **state)
 	}
 }
 
-static void a_profile_is_shared_if_any_variant_is(void **state)
+static void a_profile_is_shared_if_any_variant_is(void **)
 {
-	(void)state;
 	for (int64_t i = 0; i < 4; i++) {
 		const int64_t replicas[] = {1 + i % 2, 1 + i / 2};
 		const int64_t capacity = 6 * replicas[0] + replicas[1];
@@ -85,7 +82,7 @@ static void a_profile_is_shared_if_any_variant_is(void **state)
 	}
 }
 
-static void node_facts_cannot_hide_that_slices_are_shared(void **state)
+static void node_facts_cannot_hide_that_slices_are_shared(void **)
 {
 	const struct shk_amount slices = {.resource = "1g.10gb", .count = 7};
 	struct town town;
@@ -93,7 +90,6 @@ static void node_facts_cannot_hide_that_slices_are_shared(void **state)
 	struct shk_gpu_labels gpu;
 	struct shk_mig_labels mig;
 
-	(void)state;
 	town_open(&town);
 	node = town_mig(&town, "n", "1g.10gb", 7);
 	town_label(&town, node, "mig-1g.10gb.product", "NVIDIA-H100-80GB-HBM3-MIG-1g.10gb-SHARED");

@@ -13,12 +13,11 @@ static const char *key_for(const struct shk_pair *labels, size_t n)
 	return shk_gpu_selector(&(struct shk_node_base){.facts = &facts, .profile = "1g.10gb"}).key;
 }
 
-static void the_product_serves_only_if_it_names_the_profile(void **state)
+static void the_product_serves_only_if_it_names_the_profile(void **)
 {
 	const struct shk_pair named[] = {{HOSTNAME, "n"}, {PRODUCT, "H100-MIG-1g.10gb"}};
 	const struct shk_pair plain[] = {{HOSTNAME, "n"}, {PRODUCT, "H100"}};
 
-	(void)state;
 	assert_string_equal(key_for(named, 2), PRODUCT);
 	assert_string_equal(key_for(plain, 2), HOSTNAME);
 	assert_null(key_for(&plain[1], 1));
@@ -31,9 +30,8 @@ static bool has_unnamed_slices(const char *name)
 	return shk_pool_is_unnamed_mig(base, &base->pools[0]);
 }
 
-static void only_the_single_strategy_hides_the_profile(void **state)
+static void only_the_single_strategy_hides_the_profile(void **)
 {
-	(void)state;
 	town_cards(&town, "whole", 1);
 	town_mig(&town, "mixed", "1g.10gb", 7);
 	town_single(&town, "single", 1);

@@ -12,21 +12,18 @@ struct known {
 	struct shk_group_history history;
 };
 
-static struct shk_group_sums sums_of(const void *context, const struct shk_pod *pod)
+static struct shk_group_sums sums_of(const void *context, const struct shk_pod *)
 {
-	(void)pod;
 	return ((const struct known *)context)->sums;
 }
 
-static struct shk_job_size job_of(const void *context, const struct shk_pod *pod)
+static struct shk_job_size job_of(const void *context, const struct shk_pod *)
 {
-	(void)pod;
 	return ((const struct known *)context)->job;
 }
 
-static struct shk_group_history history_of(const void *context, const struct shk_pod *pod)
+static struct shk_group_history history_of(const void *context, const struct shk_pod *)
 {
-	(void)pod;
 	return ((const struct known *)context)->history;
 }
 
@@ -62,7 +59,7 @@ static struct shk_pod *member_of(const struct shk_pod_group *group)
 	return pod;
 }
 
-static void a_job_states_the_size_only_if_all_of_it_is_known(void **state)
+static void a_job_states_the_size_only_if_all_of_it_is_known(void **)
 {
 	static const struct {
 		struct shk_job_size job;
@@ -82,7 +79,6 @@ static void a_job_states_the_size_only_if_all_of_it_is_known(void **state)
 	struct known known = {.job.size = 0};
 	const struct shk_view view = view_with(&known);
 
-	(void)state;
 	for (size_t i = 0; i < N(rows); i++) {
 		const struct shk_pod_group group = group_of_job(rows[i].kind);
 		const struct shk_pod *pod = member_of(&group);
@@ -96,14 +92,13 @@ static void a_job_states_the_size_only_if_all_of_it_is_known(void **state)
 	}
 }
 
-static void exclusive_placement_hides_the_size(void **state)
+static void exclusive_placement_hides_the_size(void **)
 {
 	struct known known = {.job = {.size = 4, .n_set_jobs = 1}};
 	const struct shk_view view = view_with(&known);
 	struct shk_pod_group group = group_of_job(SHK_GROUP_JOB_SET);
 	const struct shk_pod *pod = member_of(&group);
 
-	(void)state;
 	group.min_nodes = group.max_nodes = 4;
 	group.is_exclusive = true;
 	known.sums = shk_pod_sums(&view, pod);
@@ -112,14 +107,13 @@ static void exclusive_placement_hides_the_size(void **state)
 	assert_non_null(strstr(shk_group_size_warning(&view, pod), "PET_NNODES"));
 }
 
-static void nnodes_counts_only_if_the_job_creates_that_many_pods(void **state)
+static void nnodes_counts_only_if_the_job_creates_that_many_pods(void **)
 {
 	struct known known = {.job.size = 4};
 	const struct shk_view view = view_with(&known);
 	struct shk_pod_group group = group_of_job(SHK_GROUP_INDEXED_JOB);
 	const struct shk_pod *pod = member_of(&group);
 
-	(void)state;
 	group.min_nodes = 3;
 	group.max_nodes = 4;
 	known.sums = shk_pod_sums(&view, pod);
@@ -133,20 +127,19 @@ static void nnodes_counts_only_if_the_job_creates_that_many_pods(void **state)
 	assert_null(shk_group_size_warning(&view, pod));
 }
 
-static void a_group_that_started_with_too_many_members_is_none(void **state)
+static void a_group_that_started_with_too_many_members_is_none(void **)
 {
 	struct known known = {.history.size = SHK_GROUP_SIZE_MAX};
 	const struct shk_view view = view_with(&known);
 	const struct shk_pod_group group = group_of_job(SHK_GROUP_INDEXED_JOB);
 	const struct shk_pod *pod = member_of(&group);
 
-	(void)state;
 	assert_int_equal(shk_pod_group_size(&view, pod), SHK_GROUP_SIZE_MAX);
 	known.history.size++;
 	assert_int_equal(shk_pod_group_size(&view, pod), 0);
 }
 
-static void a_master_without_gpus_blocks_only_while_it_is_unschedulable(void **state)
+static void a_master_without_gpus_blocks_only_while_it_is_unschedulable(void **)
 {
 	const struct known known = {.job.size = 0};
 	const struct shk_view view = view_with(&known);
@@ -154,7 +147,6 @@ static void a_master_without_gpus_blocks_only_while_it_is_unschedulable(void **s
 	    .key = "job/g", .inferred_from = SHK_GROUP_KUBEFLOW_JOB, .min_nodes = 3};
 	struct shk_pod master = {.namespace_ = "a", .group = &group};
 
-	(void)state;
 	assert_int_equal(shk_pod_sums(&view, &master).of[SHK_SUM_TORCHRUN_CPU + SHK_CPU_UNTRIED],
 			 1);
 	master.is_unschedulable = true;
@@ -163,7 +155,7 @@ static void a_master_without_gpus_blocks_only_while_it_is_unschedulable(void **s
 	assert_int_equal(shk_pod_sums(&view, &master).of[SHK_SUM_TORCHRUN_CPU], 1);
 }
 
-static void a_job_has_members_if_its_template_may_get_gpus(void **state)
+static void a_job_has_members_if_its_template_may_get_gpus(void **)
 {
 	const struct known known = {.job.size = 0};
 	const struct shk_view view = view_with(&known);
@@ -172,7 +164,6 @@ static void a_job_has_members_if_its_template_may_get_gpus(void **state)
 	struct shk_pod without_gpus = {.namespace_ = "a"};
 	struct shk_batch_job job = {.template = NULL};
 
-	(void)state;
 	assert_false(shk_job_has_members(&view, &job));
 	job.template = member_of(NULL);
 	assert_true(shk_job_has_members(&view, &job));

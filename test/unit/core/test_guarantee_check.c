@@ -43,12 +43,11 @@ static void expect(struct town *town, enum shk_guarantee_risk risk, const char *
 		fail_msg("expected %s, got %s", text ? text : "nothing", told ? told : "nothing");
 }
 
-static void guarantees_exceed_the_nodes_in_service(void **state)
+static void guarantees_exceed_the_nodes_in_service(void **)
 {
 	struct town town;
 	struct town_node *lost;
 
-	(void)state;
 	town_open(&town);
 	town_cards(&town, "n1", 8);
 	lost = town_cards(&town, "n2", 8);
@@ -67,11 +66,10 @@ static void guarantees_exceed_the_nodes_in_service(void **state)
 	town_close(&town);
 }
 
-static void guarantees_in_different_units_exceed_them_together(void **state)
+static void guarantees_in_different_units_exceed_them_together(void **)
 {
 	struct town town;
 
-	(void)state;
 	town_open(&town);
 	town_cards(&town, "n1", 8);
 	guarantee(&town, "a", "a", GENERAL, 6);
@@ -84,7 +82,7 @@ static void guarantees_in_different_units_exceed_them_together(void **state)
 }
 
 /* Each shared pool has 4 GPUs. */
-static void trust_domains_need_shared_pools_of_their_own(void **state)
+static void trust_domains_need_shared_pools_of_their_own(void **)
 {
 	static const struct {
 		int n_pools;
@@ -104,7 +102,6 @@ static void trust_domains_need_shared_pools_of_their_own(void **state)
 	    {1, 8, 9, 3, "b", NULL},
 	};
 
-	(void)state;
 	for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
 		struct town town;
 
@@ -120,12 +117,11 @@ static void trust_domains_need_shared_pools_of_their_own(void **state)
 	}
 }
 
-static void an_isolated_tenant_needs_nodes_of_its_own(void **state)
+static void an_isolated_tenant_needs_nodes_of_its_own(void **)
 {
 	struct town town;
 	struct town_tenant *isolated;
 
-	(void)state;
 	town_open(&town);
 	town_cards(&town, "n1", 8);
 	guarantee(&town, "a", "a", GENERAL, 6);
@@ -138,12 +134,11 @@ static void an_isolated_tenant_needs_nodes_of_its_own(void **state)
 	town_close(&town);
 }
 
-static void a_general_guarantee_may_be_kept_on_replicas(void **state)
+static void a_general_guarantee_may_be_kept_on_replicas(void **)
 {
 	struct town town;
 	struct town_tenant *tenant;
 
-	(void)state;
 	town_open(&town);
 	town_cards(&town, "whole", 16);
 	tenant = guarantee(&town, "a", "a", GENERAL, 12);
@@ -165,12 +160,11 @@ static void a_general_guarantee_may_be_kept_on_replicas(void **state)
 	town_close(&town);
 }
 
-static void the_advice_tells_whole_gpus_from_slices_of_the_same_name(void **state)
+static void the_advice_tells_whole_gpus_from_slices_of_the_same_name(void **)
 {
 	struct town town;
 	struct town_node *whole;
 
-	(void)state;
 	town_open(&town);
 	whole = town_cards(&town, "whole", 8);
 	town_single(&town, "slices", 8);
@@ -182,13 +176,12 @@ static void the_advice_tells_whole_gpus_from_slices_of_the_same_name(void **stat
 	town_close(&town);
 }
 
-static void a_general_guarantee_overlaps_a_lent_model(void **state)
+static void a_general_guarantee_overlaps_a_lent_model(void **)
 {
 	struct town town;
 	struct town_tenant *lab;
 	struct town_tenant *any;
 
-	(void)state;
 	town_open(&town);
 	town_cards(&town, "n1", 8);
 	town_label(&town, town_cards(&town, "n2", 8), "gpu.product", "NVIDIA-A100");
@@ -205,14 +198,13 @@ static void a_general_guarantee_overlaps_a_lent_model(void **state)
 	town_close(&town);
 }
 
-static void a_general_guarantee_overlaps_the_nodes_outside_its_pool(void **state)
+static void a_general_guarantee_overlaps_the_nodes_outside_its_pool(void **)
 {
 	static const char *const lab = "lab";
 	static const struct shk_requirement label = {
 	    .key = "example.com/pool", .op = SHK_SELECTOR_IN, .values = &lab, .n_values = 1};
 	struct town town;
 
-	(void)state;
 	town_open(&town);
 	town.node_pools[town.n_node_pools++] =
 	    (struct shk_node_pool){.name = lab,
@@ -227,13 +219,12 @@ static void a_general_guarantee_overlaps_the_nodes_outside_its_pool(void **state
 	town_close(&town);
 }
 
-static void pods_can_close_a_pool_or_node_that_a_guarantee_needs(void **state)
+static void pods_can_close_a_pool_or_node_that_a_guarantee_needs(void **)
 {
 	struct town town;
 	struct town_tenant *a;
 	struct town_tenant *b;
 
-	(void)state;
 	town_open(&town);
 	town_shared(&town, "s1", 2, 4);
 	town_shared(&town, "s2", 2, 4);

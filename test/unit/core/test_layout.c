@@ -11,7 +11,7 @@ static struct shk_vector vector_of(const struct shk_amount items[2])
 	return (struct shk_vector){items, items[1].resource ? 2 : 1};
 }
 
-static void a_layout_must_fit_the_geometry_of_the_gpus(void **state)
+static void a_layout_must_fit_the_geometry_of_the_gpus(void **)
 {
 	static const struct {
 		const char *product;
@@ -34,7 +34,6 @@ static void a_layout_must_fit_the_geometry_of_the_gpus(void **state)
 	    {"NVIDIA-X9", "1", {{GPU, 2, 0}}, false},
 	};
 
-	(void)state;
 	for (size_t i = 0; i < N(rows); i++) {
 		const struct shk_pair label = {GPU ".count", rows[i].count};
 		const struct shk_node_facts facts = {.labels = {&label, rows[i].count != NULL}};
@@ -46,14 +45,13 @@ static void a_layout_must_fit_the_geometry_of_the_gpus(void **state)
 	}
 }
 
-static void a_layout_is_active_only_on_a_settled_node_with_exactly_its_slices(void **state)
+static void a_layout_is_active_only_on_a_settled_node_with_exactly_its_slices(void **)
 {
 	const struct shk_pool pools[] = {{.resource = GPU}, {.resource = SMALL, .allocatable = 7}};
 	const struct shk_amount both[] = {{SMALL, 7, 0}, {LARGE, 1, 0}};
 	struct shk_node_base base = {.pools = pools, .n_pools = N(pools), .fence = SHK_FITS};
 	const struct shk_vector offered = shk_layout_resources(&base, &town.arena);
 
-	(void)state;
 	assert_int_equal(offered.n, 1);
 	assert_true(shk_layout_is_active(&base, &offered));
 	assert_false(shk_layout_is_active(&base, &(struct shk_vector){both, 2}));
@@ -61,7 +59,7 @@ static void a_layout_is_active_only_on_a_settled_node_with_exactly_its_slices(vo
 	assert_false(shk_layout_is_active(&base, &offered));
 }
 
-static void a_node_in_two_pools_is_in_none(void **state)
+static void a_node_in_two_pools_is_in_none(void **)
 {
 	const struct shk_requirement any = {.key = "k", .op = SHK_SELECTOR_NOT_EXISTS};
 	const struct shk_mig_pool pools[] = {{.name = "a", .node_selector = {&any, 1}},
@@ -70,7 +68,6 @@ static void a_node_in_two_pools_is_in_none(void **state)
 	const struct shk_view view = {.tenancy = &(struct shk_tenancy){.documents = &documents}};
 	const struct shk_node_facts facts = {.name = "n"};
 
-	(void)state;
 	assert_ptr_equal(shk_layout_pool(&view, &facts), &pools[0]);
 	documents.n_mig_pools = 2;
 	assert_null(shk_layout_pool(&view, &facts));

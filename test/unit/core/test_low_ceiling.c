@@ -23,11 +23,10 @@ static bool counts_with_term(struct shk_node_term own, struct shk_node_term othe
 	return counts((struct shk_pod){.placement = &a}, (struct shk_pod){.placement = &b});
 }
 
-static void a_member_with_another_node_affinity_does_not_count(void **state)
+static void a_member_with_another_node_affinity_does_not_count(void **)
 {
 	const struct shk_selector own = {requirements, 1};
 
-	(void)state;
 	for (size_t i = 0; i < sizeof requirements / sizeof requirements[0]; i++) {
 		const struct shk_selector other = {&requirements[i], 1};
 
@@ -40,7 +39,7 @@ static void a_member_with_another_node_affinity_does_not_count(void **state)
 	}
 }
 
-static void a_member_that_may_use_more_nodes_does_not_count(void **state)
+static void a_member_that_may_use_more_nodes_does_not_count(void **)
 {
 	const struct shk_node_term term = {.labels = {requirements, 1}};
 	const struct shk_placement in_zone = {.has_terms = true, .terms = &term, .n_terms = 1};
@@ -50,7 +49,6 @@ static void a_member_that_may_use_more_nodes_does_not_count(void **state)
 	const struct shk_pod plain = {.placement = NULL};
 	const struct shk_pod sharing = {.accept_shared = true};
 
-	(void)state;
 	assert_true(counts(unpinned, pinned));
 	assert_false(counts(pinned, unpinned));
 	assert_false(counts(pinned, plain));
@@ -58,7 +56,7 @@ static void a_member_that_may_use_more_nodes_does_not_count(void **state)
 	assert_false(counts(plain, sharing));
 }
 
-static void a_member_with_a_smaller_request_does_not_count(void **state)
+static void a_member_with_a_smaller_request_does_not_count(void **)
 {
 	const struct shk_pod pod = {.name = "p"};
 	const struct shk_amount amounts[] = {{.resource = GPU, .count = 1},
@@ -66,12 +64,11 @@ static void a_member_with_a_smaller_request_does_not_count(void **state)
 	const struct shk_claim small = {.pod = &pod, .resources = {&amounts[0], 1}};
 	const struct shk_claim large = {.pod = &pod, .resources = {&amounts[1], 1}};
 
-	(void)state;
 	assert_true(shk_low_ceiling_counts(&small, &large));
 	assert_false(shk_low_ceiling_counts(&large, &small));
 }
 
-static void only_like_claims_with_a_fixed_charge_count(void **state)
+static void only_like_claims_with_a_fixed_charge_count(void **)
 {
 	const struct shk_pod pod = {.name = "p"};
 	struct shk_resource_claim from = {.is_template = true};
@@ -80,7 +77,6 @@ static void only_like_claims_with_a_fixed_charge_count(void **state)
 	    .pod = &pod, .requests = &request, .n_requests = 1, .claims_digest = 1};
 	struct shk_claim other = own;
 
-	(void)state;
 	assert_true(shk_low_ceiling_counts(&own, &other));
 	assert_false(shk_low_ceiling_counts(&(struct shk_claim){.pod = &pod}, &other));
 	other.claims_digest = 2;
@@ -102,12 +98,11 @@ static struct shk_low_ceiling find(struct town *town, const char *namespace_, in
 	return shk_low_ceiling_find(&town->draft.view, &claim, n, town->now_s, &town->arena);
 }
 
-static void a_group_may_spread_over_the_ceilings_of_two_models(void **state)
+static void a_group_may_spread_over_the_ceilings_of_two_models(void **)
 {
 	struct town town;
 	struct town_tenant *tenant;
 
-	(void)state;
 	town_open(&town);
 	town_cards(&town, "h100", 8);
 	town_label(&town, town_cards(&town, "l4", 8), "gpu.product", "NVIDIA-L4");
@@ -122,9 +117,8 @@ static void a_group_may_spread_over_the_ceilings_of_two_models(void **state)
 	town_close(&town);
 }
 
-static void replicas_help_only_if_the_pod_may_use_them(void **state)
+static void replicas_help_only_if_the_pod_may_use_them(void **)
 {
-	(void)state;
 	for (int is_allowed = 0; is_allowed < 2; is_allowed++) {
 		struct town town;
 

@@ -6,9 +6,8 @@
 
 #include "shikiri/core/model.h"
 
-static void levels_read_and_print(void **state)
+static void levels_read_and_print(void **)
 {
-	(void)state;
 	assert_int_equal(shk_level_parse(NULL), SHK_LEVEL_NONE);
 	assert_int_equal(shk_level_parse("mig"), SHK_LEVEL_MIG);
 	assert_int_equal(shk_level_parse("card"), SHK_LEVEL_CARD);
@@ -20,9 +19,8 @@ static void levels_read_and_print(void **state)
 	assert_string_equal(shk_level_name(SHK_LEVEL_INVALID), "");
 }
 
-static void other_words_round_trip(void **state)
+static void other_words_round_trip(void **)
 {
-	(void)state;
 	for (int i = SHK_ISOLATION_SHARED; i <= SHK_ISOLATION_NODE; i++)
 		assert_int_equal(shk_isolation_class_parse(
 				     shk_isolation_class_name((enum shk_isolation_class)i)),
@@ -38,13 +36,12 @@ static void other_words_round_trip(void **state)
 	assert_int_equal(shk_alloc_state_parse("gone"), SHK_ALLOC_NONE);
 }
 
-static void labels_are_found_by_key(void **state)
+static void labels_are_found_by_key(void **)
 {
 	static const struct shk_pair pairs[] = {{"a", "1"}, {"b", "2"}, {"d", "4"}};
 	const struct shk_labels labels = {pairs, 3};
 	const struct shk_labels none = {NULL, 0};
 
-	(void)state;
 	assert_string_equal(shk_labels_get(&labels, "a"), "1");
 	assert_string_equal(shk_labels_get(&labels, "b"), "2");
 	assert_string_equal(shk_labels_get(&labels, "d"), "4");
@@ -53,12 +50,11 @@ static void labels_are_found_by_key(void **state)
 	assert_null(shk_labels_get(&none, "a"));
 }
 
-static void costs_differ_by_kind(void **state)
+static void costs_differ_by_kind(void **)
 {
 	const struct shk_alloc slice = {.model = "H100", .variant = "H100/1g.10gb"};
 	const struct shk_alloc replica = {.model = "H100", .variant = "H100/shared"};
 
-	(void)state;
 	assert_true(shk_costs_are_equal(&slice, &slice));
 	assert_false(shk_costs_are_equal(&slice, &replica));
 }

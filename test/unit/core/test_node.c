@@ -7,12 +7,11 @@ static const struct shk_pool *pool(struct town *town, const char *node, const ch
 	return shk_node_pool(town_find(town, node)->base, resource);
 }
 
-static void kinds_come_from_labels(void **state)
+static void kinds_come_from_labels(void **)
 {
 	static const char *const cards[] = {"nvidia.com/pgpu"};
 	struct town town;
 
-	(void)state;
 	town_open(&town);
 	town_cards(&town, "cards", 8);
 	town_mig(&town, "mixed", "1g.10gb", 7);
@@ -43,7 +42,7 @@ static void kinds_come_from_labels(void **state)
 	town_close(&town);
 }
 
-static void any_one_signal_unmasks_a_disguise(void **state)
+static void any_one_signal_unmasks_a_disguise(void **)
 {
 	static const struct {
 		const char *key;
@@ -59,7 +58,6 @@ static void any_one_signal_unmasks_a_disguise(void **state)
 	    {"vgpu.present", "true", SHK_SHARING_TIME_SLICING},
 	};
 
-	(void)state;
 	for (size_t i = 0; i < sizeof(signals) / sizeof(signals[0]); i++) {
 		struct town town;
 
@@ -74,7 +72,7 @@ static void any_one_signal_unmasks_a_disguise(void **state)
 	}
 }
 
-static void near_signals_disguise_nothing(void **state)
+static void near_signals_disguise_nothing(void **)
 {
 	static const char *const labels[][2] = {
 	    {"gpu.sharing-strategy", "none"},
@@ -83,7 +81,6 @@ static void near_signals_disguise_nothing(void **state)
 	    {"mig.strategy", "single"},
 	};
 
-	(void)state;
 	for (size_t i = 0; i < sizeof(labels) / sizeof(labels[0]); i++) {
 		struct town town;
 
@@ -95,11 +92,10 @@ static void near_signals_disguise_nothing(void **state)
 	}
 }
 
-static void a_policy_may_count_vgpu_as_a_card(void **state)
+static void a_policy_may_count_vgpu_as_a_card(void **)
 {
 	struct town town;
 
-	(void)state;
 	town_open(&town);
 	town.policy.vgpu_is_card = true;
 	town_label(&town, town_cards(&town, "n", 8), "vgpu.present", "true");
@@ -108,7 +104,7 @@ static void a_policy_may_count_vgpu_as_a_card(void **state)
 	town_close(&town);
 }
 
-static void shared_slices_have_signals_of_their_own(void **state)
+static void shared_slices_have_signals_of_their_own(void **)
 {
 	static const char *const signals[][2] = {
 	    {"mig-1g.10gb.replicas", "2"},
@@ -117,7 +113,6 @@ static void shared_slices_have_signals_of_their_own(void **state)
 	    {"mig-1g.10gb.count", "3"},
 	};
 
-	(void)state;
 	for (size_t i = 0; i < sizeof(signals) / sizeof(signals[0]); i++) {
 		struct town town;
 
@@ -130,12 +125,11 @@ static void shared_slices_have_signals_of_their_own(void **state)
 	}
 }
 
-static void renamed_slices_are_shared_but_not_disguised(void **state)
+static void renamed_slices_are_shared_but_not_disguised(void **)
 {
 	struct town town;
 	struct town_node *node;
 
-	(void)state;
 	town_open(&town);
 	node = town_mig(&town, "n", "1g.10gb", 7);
 	node->facts.n_resources = 0;
@@ -152,13 +146,12 @@ static void renamed_slices_are_shared_but_not_disguised(void **state)
 	town_close(&town);
 }
 
-static void replicas_are_capacity_by_count_and_under_mixed_the_label(void **state)
+static void replicas_are_capacity_by_count_and_under_mixed_the_label(void **)
 {
 	struct town town;
 	struct town_node *mixed;
 	struct town_node *uncounted;
 
-	(void)state;
 	town_open(&town);
 	town_shared(&town, "none", 4, 4);
 	mixed = town_shared(&town, "mixed", 2, 4);
@@ -173,12 +166,11 @@ static void replicas_are_capacity_by_count_and_under_mixed_the_label(void **stat
 	town_close(&town);
 }
 
-static void residents_own_pools_until_two_domains_meet(void **state)
+static void residents_own_pools_until_two_domains_meet(void **)
 {
 	struct town town;
 	const struct shk_node *node;
 
-	(void)state;
 	town_open(&town);
 	town_tenant(&town, "a", NULL, "a");
 	town_tenant(&town, "b", NULL, "b");

@@ -49,12 +49,11 @@ static void expect(struct town *town, const char *contradiction)
 	assert_string_equal(sentence ? sentence : "", contradiction);
 }
 
-static void documents_stand_in_for_labels(void **state)
+static void documents_stand_in_for_labels(void **)
 {
 	const struct shk_node_base *base;
 	struct town town;
 
-	(void)state;
 	town_open(&town);
 	cards(&town, "whole", 8);
 	bare(&town, GPU, 8);
@@ -66,11 +65,10 @@ static void documents_stand_in_for_labels(void **state)
 	town_close(&town);
 }
 
-static void what_nobody_says_is_missing(void **state)
+static void what_nobody_says_is_missing(void **)
 {
 	struct town town;
 
-	(void)state;
 	town_open(&town);
 	about(&town, "memory")->memory_gib = 80;
 	bare(&town, GPU, 8);
@@ -80,11 +78,10 @@ static void what_nobody_says_is_missing(void **state)
 	town_close(&town);
 }
 
-static void more_than_the_cards_are_shares(void **state)
+static void more_than_the_cards_are_shares(void **)
 {
 	struct town town;
 
-	(void)state;
 	town_open(&town);
 	cards(&town, "whole", 4);
 	bare(&town, GPU, 16);
@@ -94,7 +91,7 @@ static void more_than_the_cards_are_shares(void **state)
 	town_close(&town);
 }
 
-static void a_profile_means_every_card_is_cut_so(void **state)
+static void a_profile_means_every_card_is_cut_so(void **)
 {
 	static const struct {
 		const char *product;
@@ -111,7 +108,6 @@ static void a_profile_means_every_card_is_cut_so(void **state)
 	    {"NVIDIA-NEXT", "3g.200gb", 400, 2, 4, 8},
 	};
 
-	(void)state;
 	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
 		const struct shk_node_base *base;
 		struct shk_node_facts_doc *doc;
@@ -134,14 +130,13 @@ static void a_profile_means_every_card_is_cut_so(void **state)
 	}
 }
 
-static void profiles_count_the_nodes_instances(void **state)
+static void profiles_count_the_nodes_instances(void **)
 {
 	static const struct shk_amount layout[] = {{.resource = "1g.10gb", .count = 7},
 						   {.resource = "1g.10gb.me", .count = 1}};
 	struct shk_node_facts_doc *doc;
 	struct town town;
 
-	(void)state;
 	town_open(&town);
 	doc = about(&town, "cut");
 	doc->product = A100;
@@ -163,7 +158,7 @@ static void profiles_count_the_nodes_instances(void **state)
 }
 
 /* g by the name, m to the nearest, of what the document says of the card. */
-static void cards_that_no_table_knows_are_weighed_by_documents(void **state)
+static void cards_that_no_table_knows_are_weighed_by_documents(void **)
 {
 	static const struct {
 		const char *profile;
@@ -182,7 +177,6 @@ static void cards_that_no_table_knows_are_weighed_by_documents(void **state)
 	    {"1g.500gb", 7, 8, 400, false, 0, 0}, {"1g.10gb", 7, 8, 400, false, 0, 0},
 	};
 
-	(void)state;
 	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
 		struct shk_amount layout = {.resource = cases[i].profile, .count = 2};
 		const struct shk_weight *weight;
@@ -210,7 +204,7 @@ static void cards_that_no_table_knows_are_weighed_by_documents(void **state)
 	}
 }
 
-static void documents_and_labels_must_agree(void **state)
+static void documents_and_labels_must_agree(void **)
 {
 	static const struct {
 		const char *key;
@@ -232,7 +226,6 @@ static void documents_and_labels_must_agree(void **state)
 	    {"mig.strategy", "single", NULL},
 	};
 
-	(void)state;
 	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
 		struct shk_node_facts_doc *doc;
 		struct town town;
@@ -259,12 +252,11 @@ static void documents_and_labels_must_agree(void **state)
 }
 
 /* MIG was switched off, and the labels didn't notice. */
-static void corrected_cards_are_whole(void **state)
+static void corrected_cards_are_whole(void **)
 {
 	struct shk_node_facts_doc *doc;
 	struct town town;
 
-	(void)state;
 	town_open(&town);
 	doc = cards(&town, "whole", 4);
 	town_label(&town, town_single(&town, "n", 4), POOL, "a100");
@@ -281,11 +273,10 @@ static void corrected_cards_are_whole(void **state)
 }
 
 /* Only what a document says can be wrong. */
-static void what_a_document_leaves_open_the_labels_say(void **state)
+static void what_a_document_leaves_open_the_labels_say(void **)
 {
 	struct town town;
 
-	(void)state;
 	town_open(&town);
 	cards(&town, "whole", 4);
 	town_label(&town, town_disguised(&town, "n", 4, 4), POOL, "a100");
@@ -295,7 +286,7 @@ static void what_a_document_leaves_open_the_labels_say(void **state)
 	town_close(&town);
 }
 
-static void slices_must_agree_too(void **state)
+static void slices_must_agree_too(void **)
 {
 	static const struct {
 		const char *profile;
@@ -308,7 +299,6 @@ static void slices_must_agree_too(void **state)
 	    {"1g.10gb", 7, 2, false}, {"1g.10gb", 6, 0, false}, {"2g.20gb", 3, 0, false},
 	};
 
-	(void)state;
 	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
 		struct shk_amount layout = {.resource = cases[i].profile, .count = cases[i].count};
 		struct shk_node_facts_doc *doc;
@@ -328,11 +318,10 @@ static void slices_must_agree_too(void **state)
 	}
 }
 
-static void a_cut_document_needs_strategy_single(void **state)
+static void a_cut_document_needs_strategy_single(void **)
 {
 	struct town town;
 
-	(void)state;
 	town_open(&town);
 	cards(&town, "cut", 8)->mig_profile = "1g.10gb";
 	town_label(&town, bare(&town, GPU, 56), "mig.strategy", "mixed");
@@ -340,12 +329,11 @@ static void a_cut_document_needs_strategy_single(void **state)
 	town_close(&town);
 }
 
-static void documents_about_one_node_add_up(void **state)
+static void documents_about_one_node_add_up(void **)
 {
 	struct shk_node_facts_doc *second;
 	struct town town;
 
-	(void)state;
 	town_open(&town);
 	about(&town, "product")->product = A100;
 	second = about(&town, "number");

@@ -26,31 +26,28 @@ static const char *ask(const char *tenant, int64_t gpus)
 	return town_ask(&town, gpu_pod("ask", tenant, gpus), "n2");
 }
 
-static void an_unmet_nomination_takes_no_free_gpus(void **state)
+static void an_unmet_nomination_takes_no_free_gpus(void **)
 {
-	(void)state;
 	nominate(false, 4);
 	assert_string_equal(ask("b", 3), "");
 	assert_string_equal(ask("b", 4), NO_ROOM);
 }
 
-static void reclaim_takes_only_the_free_gpus_of_its_node(void **state)
+static void reclaim_takes_only_the_free_gpus_of_its_node(void **)
 {
-	(void)state;
 	nominate(true, 4);
 	assert_string_equal(ask("b", 1), "");
 	assert_string_equal(ask("b", 2), NO_ROOM);
 }
 
 /* Of the six free GPUs, the tenant c keeps four. */
-static void a_pod_within_its_guarantee_counts_them_as_free(void **state)
+static void a_pod_within_its_guarantee_counts_them_as_free(void **)
 {
 	const struct shk_moment moment = {.holds = town.holds, .n_holds = 1};
 	struct shk_asker asker = {.uid = "ask"};
 	struct shk_limits limits;
 	const struct shk_alloc *one;
 
-	(void)state;
 	town_quota(town_tenant(&town, "d", NULL, "d"), GPU, 2, 16, 2);
 	nominate(true, 4);
 	one = town_adopt(&town, gpu_pod("other", "d", 1), "n2");
@@ -59,11 +56,10 @@ static void a_pod_within_its_guarantee_counts_them_as_free(void **state)
 	assert_int_equal(shk_limit_room(&limits, limits.items, one), UNITS(2));
 }
 
-static void a_borrower_does_not_close_the_kept_gpus(void **state)
+static void a_borrower_does_not_close_the_kept_gpus(void **)
 {
 	struct shk_pod *pod = gpu_pod("isolated", "b", 1);
 
-	(void)state;
 	town.tenants[1]->tenant.pod_isolation = pod->isolation = SHK_LEVEL_NODE;
 	nominate(true, 2);
 	assert_int_equal(town_verdict(&town, pod, "n2")->reason, SHK_REASON_KEPT_FOR_OTHERS);
@@ -72,14 +68,13 @@ static void a_borrower_does_not_close_the_kept_gpus(void **state)
 }
 
 /* Explanations and the search for victims read these. */
-static void the_limits_agree_with_filter(void **state)
+static void the_limits_agree_with_filter(void **)
 {
 	const struct shk_moment moment = {.holds = town.holds, .n_holds = 1};
 	const struct shk_asker asker = {.tenant = &town.tenants[1]->tenant, .uid = "ask"};
 	const struct shk_alloc *other;
 	struct shk_limits limits;
 
-	(void)state;
 	nominate(true, 4);
 	other = town_adopt(&town, gpu_pod("other", "b", 1), "n2");
 	shk_limits_build(&town.draft.view, &moment, &asker, &town.arena, &limits);
@@ -92,7 +87,7 @@ static void the_limits_agree_with_filter(void **state)
 }
 
 /* The two free GPUs of n1 would make up for what n2 lacks of the seven that are kept. */
-static void a_borrower_sees_the_shortage_that_the_hold_causes(void **state)
+static void a_borrower_sees_the_shortage_that_the_hold_causes(void **)
 {
 	const struct shk_moment moment = {.holds = town.holds, .n_holds = 1};
 	const struct shk_asker asker = {.tenant = &town.tenants[1]->tenant, .uid = "ask"};
@@ -100,7 +95,6 @@ static void a_borrower_sees_the_shortage_that_the_hold_causes(void **state)
 	struct shk_limits limits;
 	struct shk_alloc cost;
 
-	(void)state;
 	nominate(true, 7);
 	cost = *town.draft.view.nodes[0]->residents[0].alloc;
 	shk_limits_build(&town.draft.view, &moment, &asker, &town.arena, &limits);

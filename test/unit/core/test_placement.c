@@ -15,21 +15,20 @@ static struct shk_node_facts node(void)
 	return (struct shk_node_facts){.name = "n1", .labels = {pairs, 2}};
 }
 
-static void labels_decide_what_a_node_selector_takes(void **state)
+static void labels_decide_what_a_node_selector_takes(void **)
 {
 	const struct shk_requirement wanted = {"pool", SHK_SELECTOR_IN, a100, 1};
 	const struct shk_requirement other = {"pool", SHK_SELECTOR_IN, h100, 1};
 	struct shk_placement placement = {.selector = {&wanted, 1}};
 	struct shk_node_facts facts = node();
 
-	(void)state;
 	assert_true(town_suits(NULL, &facts));
 	assert_true(town_suits(&placement, &facts));
 	placement.selector.items = &other;
 	assert_false(town_suits(&placement, &facts));
 }
 
-static void one_term_of_an_affinity_is_enough(void **state)
+static void one_term_of_an_affinity_is_enough(void **)
 {
 	const struct shk_requirement more = {"cards", SHK_SELECTOR_ABOVE, four, 1};
 	const struct shk_requirement less = {"cards", SHK_SELECTOR_BELOW, eight, 1};
@@ -53,7 +52,6 @@ static void one_term_of_an_affinity_is_enough(void **state)
 	};
 	struct shk_node_facts facts = node();
 
-	(void)state;
 	for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
 		const struct shk_placement placement = {
 		    .has_terms = true, .terms = cases[i].terms, .n_terms = cases[i].n};
@@ -63,7 +61,7 @@ static void one_term_of_an_affinity_is_enough(void **state)
 	}
 }
 
-static void taints_keep_off_who_does_not_tolerate_them(void **state)
+static void taints_keep_off_who_does_not_tolerate_them(void **)
 {
 	const struct shk_taint taints[] = {{"gpu", "yes", "NoSchedule"},
 					   {"soft", "", "PreferNoSchedule"}};
@@ -81,7 +79,6 @@ static void taints_keep_off_who_does_not_tolerate_them(void **state)
 	};
 	struct shk_node_facts facts = node();
 
-	(void)state;
 	facts.taints = taints;
 	facts.n_taints = 2;
 	assert_false(town_suits(NULL, &facts));
@@ -100,23 +97,21 @@ static void taints_keep_off_who_does_not_tolerate_them(void **state)
 	    &facts));
 }
 
-static void what_we_cannot_read_suits_nowhere(void **state)
+static void what_we_cannot_read_suits_nowhere(void **)
 {
 	const struct shk_placement placement = {.is_unclear = true};
 	struct shk_node_facts facts = node();
 
-	(void)state;
 	assert_false(town_suits(&placement, &facts));
 }
 
-static void taints_are_compared_whole(void **state)
+static void taints_are_compared_whole(void **)
 {
 	const struct shk_taint one[] = {{"gpu", "yes", "NoSchedule"}};
 	const struct shk_taint other[] = {{"gpu", "yes", "NoExecute"}};
 	struct shk_node_facts a = node();
 	struct shk_node_facts b = node();
 
-	(void)state;
 	assert_true(shk_taints_are_same(&a, &b));
 	a.taints = one;
 	a.n_taints = 1;

@@ -14,10 +14,8 @@ static int64_t size_of(const struct shk_view *view, const struct shk_pod_group *
 	return shk_pod_group_size(view, &(struct shk_pod){.namespace_ = "a", .group = group});
 }
 
-static int64_t six(const void *context, const struct shk_pod *pod)
+static int64_t six(const void *, const struct shk_pod *)
 {
-	(void)context;
-	(void)pod;
 	return 6;
 }
 
@@ -32,13 +30,12 @@ static struct shk_group_sums sum_copies(const void *context, const struct shk_po
 	return sums;
 }
 
-static void members_without_gpus_count_only_where_the_size_includes_them(void **state)
+static void members_without_gpus_count_only_where_the_size_includes_them(void **)
 {
 	int64_t n_without_gpus = 1;
 	const struct shk_view view = {
 	    .groups = {.min_count = six, .sums = sum_copies, .sums_context = &n_without_gpus}};
 
-	(void)state;
 	assert_int_equal(size_of(&view, &native), 5);
 	assert_int_equal(size_of(&view, &kueue), 3);
 	assert_int_equal(size_of(&view, &own), 4);
@@ -46,14 +43,13 @@ static void members_without_gpus_count_only_where_the_size_includes_them(void **
 	assert_int_equal(size_of(&view, &native), 1);
 }
 
-static void listed_pod_groups_come_before_the_clusters(void **state)
+static void listed_pod_groups_come_before_the_clusters(void **)
 {
 	const struct shk_native_group other = {.namespace_ = "b", .name = "g", .min_count = 2};
 	const struct shk_native_group same = {.namespace_ = "a", .name = "g", .min_count = 3};
 	struct shk_view cluster = {.groups = {.min_count = six}};
 	struct shk_view offline = {0};
 
-	(void)state;
 	assert_int_equal(size_of(&offline, &native), 0);
 	shk_view_add_native_groups(&offline, &other, 1, &town.arena);
 	assert_int_equal(size_of(&offline, &native), SHK_GROUP_SIZE_UNKNOWN);
@@ -63,19 +59,18 @@ static void listed_pod_groups_come_before_the_clusters(void **state)
 	assert_int_equal(size_of(&cluster, &native), 3);
 }
 
-static void an_unreadable_pod_group_is_a_fault(void **state)
+static void an_unreadable_pod_group_is_a_fault(void **)
 {
 	const struct shk_native_group broken = {.namespace_ = "a", .name = "g", .fault = "bad"};
 	const struct shk_pod pod = {.namespace_ = "a", .group = &native};
 	struct shk_view view = {0};
 
-	(void)state;
 	shk_view_add_native_groups(&view, &broken, 1, &town.arena);
 	assert_non_null(shk_pod_group_fault(&view, &pod));
 	assert_int_equal(shk_pod_group_size(&view, &pod), 0);
 }
 
-static void members_share_a_valid_declaration_and_a_namespace(void **state)
+static void members_share_a_valid_declaration_and_a_namespace(void **)
 {
 	const struct shk_pod_group invalid = {.key = own.key, .fault = "bad"};
 	const struct shk_pod member = {.namespace_ = "a", .group = &own};
@@ -84,7 +79,6 @@ static void members_share_a_valid_declaration_and_a_namespace(void **state)
 					 {.namespace_ = "a", .group = &kueue},
 					 {.namespace_ = "b", .group = &own}};
 
-	(void)state;
 	assert_true(shk_pods_share_group(&member, &member));
 	for (size_t i = 0; i < sizeof others / sizeof others[0]; i++) {
 		assert_false(shk_pods_share_group(&member, &others[i]));
@@ -92,14 +86,13 @@ static void members_share_a_valid_declaration_and_a_namespace(void **state)
 	}
 }
 
-static void a_member_that_was_stopped_has_not_succeeded(void **state)
+static void a_member_that_was_stopped_has_not_succeeded(void **)
 {
 	static const char *const services[] = {"Deployment", "ReplicaSet", "StatefulSet"};
 	static const struct shk_pod_group replica = {.key = SHK_GROUP_KEY_REPLICA "g", .size = 4};
 	const struct shk_view *view = &town.draft.view;
 	struct shk_pod *pod;
 
-	(void)state;
 	town_settle(&town);
 	pod = town_pod(&town, "p", "a", GPU, 1);
 	pod->group = &own;

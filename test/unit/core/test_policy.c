@@ -6,11 +6,10 @@
 
 #include "shikiri/core/policy.h"
 
-static void the_default_denies_what_is_doubtful(void **state)
+static void the_default_denies_what_is_doubtful(void **)
 {
 	struct shk_policy policy;
 
-	(void)state;
 	shk_policy_default(&policy);
 	assert_int_equal(policy.across_domains, SHK_LEVEL_MIG);
 	assert_false(policy.allow_disguised);
@@ -24,11 +23,10 @@ static void the_default_denies_what_is_doubtful(void **state)
 	assert_int_equal(policy.max_grace_ms, 3600000);
 }
 
-static void infrastructure_namespaces_are_exact(void **state)
+static void infrastructure_namespaces_are_exact(void **)
 {
 	struct shk_policy policy;
 
-	(void)state;
 	shk_policy_default(&policy);
 	assert_true(shk_policy_is_infrastructure(&policy, "kube-system"));
 	assert_true(shk_policy_is_infrastructure(&policy, "gpu-operator"));

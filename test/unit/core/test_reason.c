@@ -7,13 +7,12 @@
 
 #include "shikiri/core/reason.h"
 
-static void every_text_is_fit_for_an_event(void **state)
+static void every_text_is_fit_for_an_event(void **)
 {
 	static const char longest[] = "nvidia.com/mig-1g.24gb.me.all.shared";
 	static const char short_name[] = "mig-1g.24gb.me.all.shared";
 	char text[SHK_REASON_TEXT_SIZE];
 
-	(void)state;
 	for (int i = SHK_UNDECIDED; i < SHK_FITS; i++) {
 		const struct shk_reason_row *row = shk_reason_row((enum shk_reason)i);
 
@@ -32,11 +31,10 @@ static void every_text_is_fit_for_an_event(void **state)
 	}
 }
 
-static void subjects_stand_at_the_end_where_the_row_allows(void **state)
+static void subjects_stand_at_the_end_where_the_row_allows(void **)
 {
 	char text[SHK_REASON_TEXT_SIZE];
 
-	(void)state;
 	assert_string_equal(shk_reason_text(SHK_REASON_QUOTA_CEILING, "gpuEquivalents", text),
 			    "QuotaCeiling: would exceed the tenant's ceiling for gpuEquivalents");
 	assert_string_equal(shk_reason_text(SHK_REASON_TRUST_BOUNDARY, "gpu", text),
@@ -45,9 +43,8 @@ static void subjects_stand_at_the_end_where_the_row_allows(void **state)
 			    "ProfileUnknown: unknown GPU resource nvidia.com/?n?");
 }
 
-static void codes_are_found(void **state)
+static void codes_are_found(void **)
 {
-	(void)state;
 	assert_int_equal(shk_reason_find("QuotaCeiling"), SHK_REASON_QUOTA_CEILING);
 	assert_int_equal(shk_reason_find("ProfileUnknown"), SHK_REASON_PROFILE_NAME);
 	assert_int_equal(shk_reason_find("Undecided"), SHK_UNDECIDED);
@@ -55,9 +52,8 @@ static void codes_are_found(void **state)
 	assert_string_equal(shk_reason_row((enum shk_reason)1000)->code, "Undecided");
 }
 
-static void only_counts_can_be_cured_by_eviction(void **state)
+static void only_counts_can_be_cured_by_eviction(void **)
 {
-	(void)state;
 	for (int i = SHK_UNDECIDED; i < SHK_FITS; i++) {
 		bool count = i == SHK_REASON_RECLAIM_NEEDED || i == SHK_REASON_SLICES_BUSY ||
 			     i == SHK_REASON_SHARES_BUSY || i == SHK_REASON_CARDS_BUSY ||
@@ -70,12 +66,11 @@ static void only_counts_can_be_cured_by_eviction(void **state)
 	}
 }
 
-static void each_reason_has_its_own_place_among_the_checks(void **state)
+static void each_reason_has_its_own_place_among_the_checks(void **)
 {
 	uint64_t left = UINT64_MAX;
 	enum shk_reason last = SHK_UNDECIDED;
 
-	(void)state;
 	for (int i = 1; i < SHK_REASON_COUNT; i++) {
 		enum shk_reason next = shk_reasons_take_first(&left);
 
@@ -88,9 +83,8 @@ static void each_reason_has_its_own_place_among_the_checks(void **state)
 	assert_int_equal(last, SHK_FITS);
 }
 
-static void outcomes_have_names(void **state)
+static void outcomes_have_names(void **)
 {
-	(void)state;
 	assert_string_equal(shk_outcome_name(SHK_OUTCOME_NONE), "");
 	assert_string_equal(shk_outcome_name(SHK_OUTCOME_INVALID), "Invalid");
 	assert_int_equal(shk_reason_row(SHK_FITS)->outcome, SHK_OUTCOME_FITS);

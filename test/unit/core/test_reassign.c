@@ -18,7 +18,7 @@ static bool reprice(struct town *town, struct shk_alloc *alloc, int64_t price)
 	return shk_alloc_reassign(&view, &owner, NULL, &town->arena, alloc);
 }
 
-static void only_another_price_changes_a_pod(void **state)
+static void only_another_price_changes_a_pod(void **)
 {
 	static const int64_t prices[] = {3, 45, 4, 0};
 	struct shk_alloc alloc = {.namespace_ = "a",
@@ -28,7 +28,6 @@ static void only_another_price_changes_a_pod(void **state)
 				  .factor_micro = 1000000};
 	struct town town;
 
-	(void)state;
 	town_open(&town);
 	shk_tenancy_build(&town.arena, &town.documents, NULL, 0, &town.tenancy);
 	alloc.charge.known[SHK_UNIT_GPU_EQUIVALENTS] = true;
@@ -42,12 +41,11 @@ static void only_another_price_changes_a_pod(void **state)
 	town_close(&town);
 }
 
-static void a_pod_that_was_infrastructure_follows_a_namespace_without_a_tenant(void **state)
+static void a_pod_that_was_infrastructure_follows_a_namespace_without_a_tenant(void **)
 {
 	const struct shk_identity unmapped = {.reason = SHK_FITS};
 	const struct shk_tenancy tenancy = {.documents = NULL};
 
-	(void)state;
 	assert_true(shk_alloc_follows(&tenancy, &unmapped, &(struct shk_alloc){.domain = ""}));
 	assert_false(shk_alloc_follows(&tenancy, &unmapped, &(struct shk_alloc){.domain = "a"}));
 }

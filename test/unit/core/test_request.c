@@ -41,7 +41,7 @@ static const struct shk_claim *claim_of(struct town *town, const struct shk_requ
 	return &town->claim;
 }
 
-static void worked_examples_count_as_kubernetes_does(void **state)
+static void worked_examples_count_as_kubernetes_does(void **)
 {
 	static const struct {
 		struct part parts[5];
@@ -62,7 +62,6 @@ static void worked_examples_count_as_kubernetes_does(void **state)
 	};
 	struct town town;
 
-	(void)state;
 	town_open(&town);
 	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
 		struct shk_request request = request_of(&town.arena, cases[i].parts, cases[i].n);
@@ -87,7 +86,7 @@ static void worked_examples_count_as_kubernetes_does(void **state)
 	town_close(&town);
 }
 
-static void resources_are_counted_apart(void **state)
+static void resources_are_counted_apart(void **)
 {
 	const struct shk_ask init = {.resource = MIG1, .has_limit = true, .limit = 2};
 	const struct shk_ask asks[] = {{.resource = MIG3, .has_limit = true, .limit = 1},
@@ -98,7 +97,6 @@ static void resources_are_counted_apart(void **state)
 	const struct shk_request request = {.containers = containers, .n_containers = 2};
 	struct town town;
 
-	(void)state;
 	town_open(&town);
 	(void)claim_of(&town, &request);
 	assert_int_equal(town.claim.resources.n, 2);
@@ -108,7 +106,7 @@ static void resources_are_counted_apart(void **state)
 	town_close(&town);
 }
 
-static void what_cannot_be_valid_is_said_with_its_container(void **state)
+static void what_cannot_be_valid_is_said_with_its_container(void **)
 {
 	static const struct {
 		struct shk_ask ask;
@@ -124,7 +122,6 @@ static void what_cannot_be_valid_is_said_with_its_container(void **state)
 	};
 	struct town town;
 
-	(void)state;
 	town_open(&town);
 	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
 		struct shk_container container = {
@@ -139,7 +136,7 @@ static void what_cannot_be_valid_is_said_with_its_container(void **state)
 	town_close(&town);
 }
 
-static void zero_without_a_limit_is_invalid_only_beside_a_demand(void **state)
+static void zero_without_a_limit_is_invalid_only_beside_a_demand(void **)
 {
 	const struct shk_ask zero = {.resource = GPU, .has_request = true};
 	const struct shk_ask one = {.resource = GPU, .has_limit = true, .limit = 1};
@@ -148,7 +145,6 @@ static void zero_without_a_limit_is_invalid_only_beside_a_demand(void **state)
 	struct shk_request request = {.containers = containers, .n_containers = 1};
 	struct town town;
 
-	(void)state;
 	town_open(&town);
 	(void)claim_of(&town, &request);
 	assert_true(town.claim.valid);
@@ -160,14 +156,13 @@ static void zero_without_a_limit_is_invalid_only_beside_a_demand(void **state)
 	town_close(&town);
 }
 
-static void bad_overhead_and_sums_are_invalid(void **state)
+static void bad_overhead_and_sums_are_invalid(void **)
 {
 	static const struct part two_large[] = {{APP, INT64_C(2147483648)}, {APP, 1}};
 	const struct shk_ask overhead = {.resource = GPU, .has_request = true, .malformed = true};
 	struct shk_request request;
 	struct town town;
 
-	(void)state;
 	town_open(&town);
 	request = request_of(&town.arena, two_large + 1, 1);
 	request.overhead = &overhead;
@@ -178,12 +173,11 @@ static void bad_overhead_and_sums_are_invalid(void **state)
 	town_close(&town);
 }
 
-static void the_first_bad_name_is_kept_whatever_the_order(void **state)
+static void the_first_bad_name_is_kept_whatever_the_order(void **)
 {
 	struct town town;
 	struct shk_pod *pod;
 
-	(void)state;
 	town_open(&town);
 	town_settle(&town);
 	pod = town_pod(&town, "u", "a", "nvidia.com/mig-zeta", 1);
@@ -194,7 +188,7 @@ static void the_first_bad_name_is_kept_whatever_the_order(void **state)
 	town_close(&town);
 }
 
-static void priority_comes_from_spec_then_class_then_default(void **state)
+static void priority_comes_from_spec_then_class_then_default(void **)
 {
 	static const struct shk_priority_class classes[] = {
 	    {.name = "low", .value = 10}, {.name = "normal", .value = 50, .global_default = true}};
@@ -211,7 +205,6 @@ static void priority_comes_from_spec_then_class_then_default(void **state)
 	};
 	struct town town;
 
-	(void)state;
 	town_open(&town);
 
 	const struct shk_view view = {
@@ -224,13 +217,12 @@ static void priority_comes_from_spec_then_class_then_default(void **state)
 	town_close(&town);
 }
 
-static void pod_level_amounts_stand_for_the_containers(void **state)
+static void pod_level_amounts_stand_for_the_containers(void **)
 {
 	static const struct part one[] = {{APP, 1}};
 	struct shk_request request;
 	struct town town;
 
-	(void)state;
 	town_open(&town);
 	request = request_of(&town.arena, one, 1);
 	request.has_cpu = true;
@@ -258,13 +250,12 @@ static struct shk_ask *many_asks(struct shk_arena *arena, size_t n)
 	return asks;
 }
 
-static void a_valid_pod_names_at_most_32_gpu_resources(void **state)
+static void a_valid_pod_names_at_most_32_gpu_resources(void **)
 {
 	struct shk_container container = {.name = "main"};
 	const struct shk_request request = {.containers = &container, .n_containers = 1};
 	struct town town;
 
-	(void)state;
 	town_open(&town);
 	container.asks = many_asks(&town.arena, 33);
 	container.n_asks = 32;
@@ -276,7 +267,7 @@ static void a_valid_pod_names_at_most_32_gpu_resources(void **state)
 }
 
 /* Who is past us already holds what it holds, whatever else it names. */
-static void no_junk_pushes_a_gpu_out_of_the_count(void **state)
+static void no_junk_pushes_a_gpu_out_of_the_count(void **)
 {
 	const size_t n = 9000;
 	struct shk_container container = {.name = "main", .n_asks = n + 2};
@@ -284,7 +275,6 @@ static void no_junk_pushes_a_gpu_out_of_the_count(void **state)
 	struct shk_ask *asks;
 	struct town town;
 
-	(void)state;
 	town_open(&town);
 	asks = many_asks(&town.arena, n);
 	asks[n] = (struct shk_ask){.resource = GPU, .has_limit = true, .limit = 8};
@@ -298,7 +288,7 @@ static void no_junk_pushes_a_gpu_out_of_the_count(void **state)
 	town_close(&town);
 }
 
-static void other_devices_are_no_business_of_ours(void **state)
+static void other_devices_are_no_business_of_ours(void **)
 {
 	const struct shk_ask asks[] = {
 	    {.resource = "nvidia.com/hostdev", .has_limit = true, .malformed = true},
@@ -309,7 +299,6 @@ static void other_devices_are_no_business_of_ours(void **state)
 	static const char *const cards[] = {"vendor.example/*"};
 	struct town town;
 
-	(void)state;
 	town_open(&town);
 	assert_true(claim_of(&town, &request)->valid);
 	assert_int_equal(town.claim.resources.n, 1);
@@ -323,7 +312,7 @@ static void other_devices_are_no_business_of_ours(void **state)
 	town_close(&town);
 }
 
-static void a_gpu_pod_may_not_linger_for_ever(void **state)
+static void a_gpu_pod_may_not_linger_for_ever(void **)
 {
 	static const struct {
 		const char *resource;
@@ -332,7 +321,6 @@ static void a_gpu_pod_may_not_linger_for_ever(void **state)
 	} cases[] = {{GPU, 3600, true}, {GPU, 3601, false}, {"nvidia.com/hostdev", 3601, true}};
 	struct town town;
 
-	(void)state;
 	town_open(&town);
 	town_settle(&town);
 	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {

@@ -8,7 +8,7 @@
 
 static const char *const cards[] = {"nvidia.com/GA102*", "nvidia.com/pgpu", "vendor.example/gpu"};
 
-static void names_are_read(void **state)
+static void names_are_read(void **)
 {
 	static const struct {
 		const char *name;
@@ -61,7 +61,6 @@ static void names_are_read(void **state)
 	};
 	const struct shk_policy policy = {.cards = cards, .n_cards = 3};
 
-	(void)state;
 	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
 		struct shk_resource resource = shk_resource_parse(cases[i].name, &policy);
 
@@ -76,16 +75,14 @@ static void names_are_read(void **state)
 	}
 }
 
-static void without_a_policy_no_card_has_another_name(void **state)
+static void without_a_policy_no_card_has_another_name(void **)
 {
-	(void)state;
 	assert_true(shk_resource_is_managed("nvidia.com/mig-", NULL));
 	assert_false(shk_resource_is_managed("nvidia.com/pgpu", NULL));
 }
 
-static void device_plugins_have_domains(void **state)
+static void device_plugins_have_domains(void **)
 {
-	(void)state;
 	assert_true(shk_resource_is_extended("nvidia.com/hostdev"));
 	assert_false(shk_resource_is_extended("cpu"));
 	assert_false(shk_resource_is_extended("kubernetes.io/x"));
@@ -95,9 +92,8 @@ static void device_plugins_have_domains(void **state)
 	assert_false(shk_resource_is_of_plugin("deviceclass.resource.kubernetes.io/x"));
 }
 
-static void real_names_come_before_possible_ones(void **state)
+static void real_names_come_before_possible_ones(void **)
 {
-	(void)state;
 	assert_int_equal(shk_resource_rank("nvidia.com/gpu.shared"), 0);
 	assert_int_equal(shk_resource_rank("nvidia.com/mig-7g.141gb.shared"), 0);
 	assert_int_equal(shk_resource_rank("nvidia.com/mig-7g.142gb"), 1);
@@ -105,11 +101,10 @@ static void real_names_come_before_possible_ones(void **state)
 	assert_int_equal(shk_resource_rank("vendor.example/gpu"), 2);
 }
 
-static void profiles_are_read_in_both_spellings(void **state)
+static void profiles_are_read_in_both_spellings(void **)
 {
 	struct shk_resource profile = {.kind = SHK_RESOURCE_MALFORMED};
 
-	(void)state;
 	assert_true(shk_profile_parse("1g.10gb+me.all", &profile));
 	assert_string_equal(profile.profile, "1g.10gb.me.all");
 	assert_true(shk_profile_parse("3g.40gb", &profile));

@@ -12,9 +12,8 @@ static int set_up(void **state)
 	return 0;
 }
 
-static int tear_down(void **state)
+static int tear_down(void **)
 {
-	(void)state;
 	town_close(&town);
 	return 0;
 }
@@ -53,7 +52,7 @@ static void guaranteed_quota_comes_before_price(void **state)
 	expect_best(pod_of(GPU, 1), "h100", "borrows");
 }
 
-static void node_preferences_come_before_packing(void **state)
+static void node_preferences_come_before_packing(void **)
 {
 	static const struct shk_taint spot = {"spot", "", "PreferNoSchedule"};
 	static const struct shk_toleration all = {.any_value = true};
@@ -64,7 +63,6 @@ static void node_preferences_come_before_packing(void **state)
 	struct town_node *small = town_cards(&town, "small", 1);
 	struct shk_pod *pod = pod_of(GPU, 1);
 
-	(void)state;
 	small->facts.taints = &spot;
 	small->facts.n_taints = 1;
 	town_label(&town, town_cards(&town, "large", 8), "x/fast", "");
@@ -101,9 +99,8 @@ static void inter_pod_preferences_leave_only_quota_tiers(void **state)
 	expect_best(pod, "n3", "borrows");
 }
 
-static void whole_gpus_come_before_slices_and_replicas(void **state)
+static void whole_gpus_come_before_slices_and_replicas(void **)
 {
-	(void)state;
 	town.policy.allow_disguised = true;
 	model_node("whole", "NVIDIA-H200");
 	town_single(&town, "sliced", 1);
@@ -114,9 +111,8 @@ static void whole_gpus_come_before_slices_and_replicas(void **state)
 	assert_string_equal(ranked(1), "sliced");
 }
 
-static void a_pool_held_for_the_domain_counts_as_its_own(void **state)
+static void a_pool_held_for_the_domain_counts_as_its_own(void **)
 {
-	(void)state;
 	town_shared(&town, "large", 8, 4);
 	town_shared(&town, "small", 1, 4);
 	town_settle(&town);
@@ -125,12 +121,11 @@ static void a_pool_held_for_the_domain_counts_as_its_own(void **state)
 	expect_best(pod_of(SHARED, 1), "large", "opensSoftPool");
 }
 
-static void scarcity_comes_before_price(void **state)
+static void scarcity_comes_before_price(void **)
 {
 	struct shk_pod *resident = pod_of(GPU, 4);
 	struct shk_pod *pod = pod_of(GPU, 1);
 
-	(void)state;
 	model_node("a100", A100);
 	town_cards(&town, "h100", 8);
 	town_settle(&town);
@@ -152,9 +147,8 @@ static void scarcity_comes_before_price(void **state)
 	expect_best(pod, "a100", "price");
 }
 
-static void an_unpriced_model_ties_with_the_most_expensive(void **state)
+static void an_unpriced_model_ties_with_the_most_expensive(void **)
 {
-	(void)state;
 	model_node("a100", A100);
 	model_node("unpriced", "NVIDIA-X1");
 	town_cards(&town, "h100", 8);
@@ -164,11 +158,10 @@ static void an_unpriced_model_ties_with_the_most_expensive(void **state)
 	assert_string_equal(ranked(1), "unpriced");
 }
 
-static void gpus_are_not_left_without_cpu_or_memory(void **state)
+static void gpus_are_not_left_without_cpu_or_memory(void **)
 {
 	struct shk_pod *pod = pod_of(GPU, 1);
 
-	(void)state;
 	town_cards(&town, "full", 8);
 	town_cards(&town, "little-cpu", 8)->facts.load =
 	    (struct shk_load){.cpu_milli = 32000, .memory_bytes = 999};
@@ -182,12 +175,11 @@ static void gpus_are_not_left_without_cpu_or_memory(void **state)
 	expect_best(pod, "little-cpu", "waste");
 }
 
-static void pods_join_their_priority_and_quota_class(void **state)
+static void pods_join_their_priority_and_quota_class(void **)
 {
 	static const char *const nodes[] = {"borrowed", "low", "high"};
 	struct shk_pod *pods[3];
 
-	(void)state;
 	for (int i = 0; i < 3; i++) {
 		town_cards(&town, nodes[i], 8);
 		pods[i] = pod_of(GPU, 1 + i);
@@ -227,9 +219,8 @@ static void open_shared_pools(void)
 	add_pods("Deployment", 2, "services");
 }
 
-static void replicas_gather_where_the_most_services_run(void **state)
+static void replicas_gather_where_the_most_services_run(void **)
 {
-	(void)state;
 	open_shared_pools();
 	expect_best(owned_pod("Deployment", SHARED, 1), "services", "servicePeers");
 	add_pods("Deployment", 1, "notebooks");
@@ -238,11 +229,10 @@ static void replicas_gather_where_the_most_services_run(void **state)
 	expect_best(owned_pod("Deployment", SHARED, 1), "notebooks", "freeSlicesAfter");
 }
 
-static void the_last_replica_is_left_for_a_service_unless_that_opens_a_pool(void **state)
+static void the_last_replica_is_left_for_a_service_unless_that_opens_a_pool(void **)
 {
 	struct shk_pod *two_containers = pod_of(SHARED, 1);
 
-	(void)state;
 	open_shared_pools();
 	add_pods("Job", 4, "services");
 	expect_best(pod_of(SHARED, 1), "services", "servicePeers");
@@ -256,18 +246,16 @@ static void the_last_replica_is_left_for_a_service_unless_that_opens_a_pool(void
 	expect_best(pod_of(SHARED, 1), "services", "opensSoftPool");
 }
 
-static void services_do_not_gather_under_spread(void **state)
+static void services_do_not_gather_under_spread(void **)
 {
-	(void)state;
 	open_shared_pools();
 	add_pods("Deployment", 4, "services");
 	town.policy.objective = SHK_OBJECTIVE_SPREAD;
 	expect_best(owned_pod("Deployment", SHARED, 1), "notebooks", "freeSlicesAfter");
 }
 
-static void services_of_the_infrastructure_attract_no_pod(void **state)
+static void services_of_the_infrastructure_attract_no_pod(void **)
 {
-	(void)state;
 	open_shared_pools();
 	add_pods("Deployment", 1, "notebooks");
 	struct shk_pod *probe = owned_pod("Deployment", SHARED, 1);
@@ -276,9 +264,8 @@ static void services_of_the_infrastructure_attract_no_pod(void **state)
 	expect_best(owned_pod("Deployment", SHARED, 1), "services", "servicePeers");
 }
 
-static void services_on_hardware_partitions_attract_no_pod(void **state)
+static void services_on_hardware_partitions_attract_no_pod(void **)
 {
-	(void)state;
 	town_mig(&town, "jobs", "1g.10gb", 7);
 	town_mig(&town, "services", "1g.10gb", 7);
 	town_settle(&town);
@@ -287,7 +274,7 @@ static void services_on_hardware_partitions_attract_no_pod(void **state)
 	expect_best(owned_pod("Deployment", MIG1, 1), "jobs", "freeSlicesAfter");
 }
 
-static void selecting_the_best_agrees_with_sorting_all(void **state)
+static void selecting_the_best_agrees_with_sorting_all(void **)
 {
 	static const struct shk_moment moment;
 	struct shk_candidate candidates[TOWN_MAX];
@@ -295,7 +282,6 @@ static void selecting_the_best_agrees_with_sorting_all(void **state)
 	    .claim = &town.claim, .candidates = candidates, .n = TOWN_MAX};
 	struct shk_decision best;
 
-	(void)state;
 	for (int i = 0; i < TOWN_MAX; i++) {
 		candidates[i].name = shk_arena_printf(&town.arena, "n%02d", i);
 		town_cards(&town, candidates[i].name, 1 + i * 5 % 8);

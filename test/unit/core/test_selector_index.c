@@ -30,14 +30,13 @@ static const struct shk_selector *all_pairs(struct shk_arena *arena)
 	return selectors;
 }
 
-static void finds_what_trying_each_selector_finds(void **state)
+static void finds_what_trying_each_selector_finds(void **)
 {
 	struct shk_arena arena = {0};
 	const struct shk_selector *selectors = all_pairs(&arena);
 	const struct shk_selector_index *index =
 	    shk_selector_index_build(selectors, N_SELECTORS, &arena);
 
-	(void)state;
 	for (size_t i = 0; i < 27; i++) {
 		const struct shk_pair pairs[] = {{keys[0], values[i % 3]},
 						 {keys[1], values[i / 3 % 3]}};

@@ -175,12 +175,11 @@ static void check_victims(struct history *history)
 	assert_int_equal(limits.items[0].used, expected(history, 0, 0));
 }
 
-static void usage_is_that_of_the_claims_in_use(void **state)
+static void usage_is_that_of_the_claims_in_use(void **)
 {
 	static struct history history;
 	uint32_t seed = 1;
 
-	(void)state;
 	for (int allows_multiple = 0; allows_multiple < 2; allows_multiple++) {
 		open_history(&history, allows_multiple);
 		for (int step = 0; step < 300; step++) {
@@ -203,12 +202,11 @@ static void usage_is_that_of_the_claims_in_use(void **state)
 	}
 }
 
-static void a_pod_that_does_not_pay_is_guaranteed_too(void **state)
+static void a_pod_that_does_not_pay_is_guaranteed_too(void **)
 {
 	static struct history history;
 	const struct shk_payee other = {.view = &history.town.draft.view, .priority = 100};
 
-	(void)state;
 	open_history(&history, false);
 	start(&history, 0, 1);
 	start(&history, 1, 1);

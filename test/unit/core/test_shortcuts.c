@@ -70,12 +70,11 @@ static const struct shk_vacancy *link_unit(const char *unit)
 	return vacancy;
 }
 
-static void other_tenants_do_not_read_a_closed_pool(void **state)
+static void other_tenants_do_not_read_a_closed_pool(void **)
 {
 	const struct shk_vacancy *vacancy;
 	size_t n_read = 0;
 
-	(void)state;
 	settle_keepers(N_KEEPERS);
 	vacancy = link_unit(SHARED);
 	for (uint32_t at = vacancy->first_enclosure[0]; at > 0;
@@ -84,11 +83,10 @@ static void other_tenants_do_not_read_a_closed_pool(void **state)
 	assert_true(n_read + N_KEEPERS <= vacancy->n_enclosures);
 }
 
-static void kept_replicas_are_not_linked_to_whole_gpus(void **state)
+static void kept_replicas_are_not_linked_to_whole_gpus(void **)
 {
 	const struct shk_vacancy *vacancy;
 
-	(void)state;
 	town_cards(&town, "whole", 8);
 	settle_keepers(N_KEEPERS);
 	vacancy = link_unit(GPU);
@@ -97,13 +95,12 @@ static void kept_replicas_are_not_linked_to_whole_gpus(void **state)
 			 vacancy->graph.n_sinks + vacancy->kept->n_scopes);
 }
 
-static void replicas_that_only_a_node_pool_has_are_linked(void **state)
+static void replicas_that_only_a_node_pool_has_are_linked(void **)
 {
 	static const char *const owner[] = {"b"};
 	static const struct shk_requirement owned = {
 	    .key = "example.com/owner", .op = SHK_SELECTOR_IN, .values = owner, .n_values = 1};
 
-	(void)state;
 	town.node_pools[town.n_node_pools++] =
 	    (struct shk_node_pool){.name = "pool",
 				   .node_selector = {.items = &owned, .n = 1},
@@ -115,9 +112,8 @@ static void replicas_that_only_a_node_pool_has_are_linked(void **state)
 	assert_true(link_unit("gpuEquivalents")->reaches[0].rate.to > 0);
 }
 
-static void a_node_that_isolation_refuses_needs_no_room(void **state)
+static void a_node_that_isolation_refuses_needs_no_room(void **)
 {
-	(void)state;
 	settle_keepers(1);
 	open_case(SHARED);
 	assert_int_equal(judge("n0"), SHK_REASON_TRUST_BOUNDARY);
@@ -125,9 +121,8 @@ static void a_node_that_isolation_refuses_needs_no_room(void **state)
 	assert_int_equal(judge("n1"), SHK_REASON_QUOTA_BORROW_UNAVAILABLE);
 }
 
-static void a_full_node_needs_the_room_only_for_the_exact_reason(void **state)
+static void a_full_node_needs_the_room_only_for_the_exact_reason(void **)
 {
-	(void)state;
 	town_quota(town.tenants[1], GPU, 1, 1, 0);
 	town_cards(&town, "full", 1);
 	town_cards(&town, "kept", 1);
@@ -143,12 +138,11 @@ static void a_full_node_needs_the_room_only_for_the_exact_reason(void **state)
 }
 
 /* Two replicas are spare, but the pod would close four. Each trial changes the room's version. */
-static void like_empty_nodes_share_one_trial_until_a_shift(void **state)
+static void like_empty_nodes_share_one_trial_until_a_shift(void **)
 {
 	const struct shk_alloc *blocker;
 	uint64_t version;
 
-	(void)state;
 	town_shared(&town, "small", 1, 2);
 	town_shared(&town, "taken", 1, 4);
 	settle_keepers(0);

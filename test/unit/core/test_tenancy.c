@@ -22,13 +22,12 @@ static const char *why(struct town *town, const char *namespace_)
 	return shk_tenancy_why(&town->tenancy, &town->policy, namespace_, &town->arena);
 }
 
-static void namespaces_map_by_name_then_by_selector(void **state)
+static void namespaces_map_by_name_then_by_selector(void **)
 {
 	struct town town;
 	struct town_tenant *by_selector;
 	struct town_tenant *other;
 
-	(void)state;
 	town_open(&town);
 	town_tenant(&town, "named", "research", "ns-named");
 	by_selector = town_tenant(&town, "vision", "research", NULL);
@@ -64,7 +63,7 @@ static void namespaces_map_by_name_then_by_selector(void **state)
 	town_close(&town);
 }
 
-static void a_tenant_lists_what_its_selector_gives_it(void **state)
+static void a_tenant_lists_what_its_selector_gives_it(void **)
 {
 	struct town town;
 	struct town_tenant *vision;
@@ -73,7 +72,6 @@ static void a_tenant_lists_what_its_selector_gives_it(void **state)
 	const char **names;
 	size_t n;
 
-	(void)state;
 	town_open(&town);
 	vision = town_tenant(&town, "vision", "research", "ns-named");
 	vision->tenant.has_selector = true;
@@ -91,11 +89,10 @@ static void a_tenant_lists_what_its_selector_gives_it(void **state)
 	town_close(&town);
 }
 
-static void a_namespace_that_is_not_listed_still_maps_by_name(void **state)
+static void a_namespace_that_is_not_listed_still_maps_by_name(void **)
 {
 	struct town town;
 
-	(void)state;
 	town_open(&town);
 	town_tenant(&town, "vision", NULL, "unlisted");
 	town_settle(&town);
@@ -104,11 +101,10 @@ static void a_namespace_that_is_not_listed_still_maps_by_name(void **state)
 	town_close(&town);
 }
 
-static void a_name_that_two_tenants_claim_is_nobodys(void **state)
+static void a_name_that_two_tenants_claim_is_nobodys(void **)
 {
 	struct town town;
 
-	(void)state;
 	town_open(&town);
 	town_tenant(&town, "one", NULL, "ns");
 	town_tenant(&town, "two", NULL, "ns");
@@ -118,12 +114,11 @@ static void a_name_that_two_tenants_claim_is_nobodys(void **state)
 	town_close(&town);
 }
 
-static void unmapped_namespaces_are_domains_of_their_own_where_allowed(void **state)
+static void unmapped_namespaces_are_domains_of_their_own_where_allowed(void **)
 {
 	struct town town;
 	struct shk_identity identity;
 
-	(void)state;
 	town_open(&town);
 	town.policy.allow_unmapped = true;
 	town_settle(&town);
@@ -137,12 +132,11 @@ static void unmapped_namespaces_are_domains_of_their_own_where_allowed(void **st
 	town_close(&town);
 }
 
-static void infrastructure_wins_over_tenants(void **state)
+static void infrastructure_wins_over_tenants(void **)
 {
 	struct town town;
 	struct shk_identity identity;
 
-	(void)state;
 	town_open(&town);
 	town_tenant(&town, "ops", NULL, "gpu-operator");
 	town_settle(&town);
@@ -155,7 +149,7 @@ static void infrastructure_wins_over_tenants(void **state)
 	town_close(&town);
 }
 
-static void the_strictest_of_policy_domain_and_tenant_holds(void **state)
+static void the_strictest_of_policy_domain_and_tenant_holds(void **)
 {
 	static const struct {
 		enum shk_level policy, domain, tenant, expected;
@@ -167,7 +161,6 @@ static void the_strictest_of_policy_domain_and_tenant_holds(void **state)
 	    {SHK_LEVEL_NODE, SHK_LEVEL_MIG, SHK_LEVEL_MIG, SHK_LEVEL_NODE},
 	};
 
-	(void)state;
 	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
 		struct shk_alloc alloc = {.tenant = "vision", .domain = "research"};
 		struct town town;
@@ -185,12 +178,11 @@ static void the_strictest_of_policy_domain_and_tenant_holds(void **state)
 	}
 }
 
-static void an_allocation_keeps_the_annotation_it_was_bound_with(void **state)
+static void an_allocation_keeps_the_annotation_it_was_bound_with(void **)
 {
 	struct shk_alloc alloc = {.tenant = "gone", .domain = "gone", .annotation = SHK_LEVEL_CARD};
 	struct town town;
 
-	(void)state;
 	town_open(&town);
 	town_settle(&town);
 	assert_int_equal(shk_tenancy_alloc_level(&town.tenancy, &town.policy, &alloc),
@@ -198,12 +190,11 @@ static void an_allocation_keeps_the_annotation_it_was_bound_with(void **state)
 	town_close(&town);
 }
 
-static void pods_may_tighten_as_far_as_pod_isolation(void **state)
+static void pods_may_tighten_as_far_as_pod_isolation(void **)
 {
 	struct town town;
 	struct town_tenant *tenant;
 
-	(void)state;
 	town_open(&town);
 	tenant = town_tenant(&town, "vision", NULL, "ns");
 	town_settle(&town);
@@ -220,7 +211,7 @@ static void pods_may_tighten_as_far_as_pod_isolation(void **state)
 	town_close(&town);
 }
 
-static void selectors_match_as_in_kubernetes(void **state)
+static void selectors_match_as_in_kubernetes(void **)
 {
 	static const struct {
 		enum shk_selector_op op;
@@ -236,7 +227,6 @@ static void selectors_match_as_in_kubernetes(void **state)
 	const struct shk_labels labels = {both_labels, 2};
 	const struct shk_selector nothing = {NULL, 0};
 
-	(void)state;
 	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
 		struct shk_requirement requirement = {cases[i].key, cases[i].op, vision_values, 2};
 		struct shk_selector selector = {&requirement, 1};
@@ -246,11 +236,10 @@ static void selectors_match_as_in_kubernetes(void **state)
 	assert_false(shk_selector_matches(&nothing, &labels));
 }
 
-static void priorities_fall_into_bands(void **state)
+static void priorities_fall_into_bands(void **)
 {
 	struct town town;
 
-	(void)state;
 	town_open(&town);
 	town.bands[town.n_bands++] =
 	    (struct shk_band){.name = "batch", .min_priority = 0, .max_priority = 99};
@@ -264,9 +253,8 @@ static void priorities_fall_into_bands(void **state)
 	town_close(&town);
 }
 
-static void sharing_words_are_read(void **state)
+static void sharing_words_are_read(void **)
 {
-	(void)state;
 	assert_int_equal(shk_sharing_parse("mps"), SHK_SHARING_MPS);
 	assert_int_equal(shk_sharing_parse("none"), SHK_SHARING_NONE);
 	assert_int_equal(shk_sharing_parse(""), SHK_SHARING_UNKNOWN);
@@ -274,13 +262,12 @@ static void sharing_words_are_read(void **state)
 	assert_string_equal(shk_sharing_name(SHK_SHARING_TIME_SLICING), "time-slicing");
 }
 
-static void grants_are_found_by_tenant(void **state)
+static void grants_are_found_by_tenant(void **)
 {
 	static const char *const tenants[] = {"c", "a", "nobody", "c", "a", "c"};
 	const struct shk_grant *grant = NULL;
 	struct town town;
 
-	(void)state;
 	town_open(&town);
 	town_tenant(&town, "a", NULL, "ns-a");
 	town_tenant(&town, "b", NULL, "ns-b");

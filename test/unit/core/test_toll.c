@@ -75,7 +75,7 @@ static enum shk_toll toll_of(const struct town *town, const struct toll_case *c)
 }
 
 /* Beside each case that one that just isn't. */
-static void each_rule_has_its_edge(void **state)
+static void each_rule_has_its_edge(void **)
 {
 	static const struct toll_case cases[] = {
 	    {"", 0, OURS, HOUR_S, 50, false, SHK_TOLL_INFRASTRUCTURE},
@@ -115,7 +115,6 @@ static void each_rule_has_its_edge(void **state)
 	};
 	struct town town;
 
-	(void)state;
 	open_town(&town);
 	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
 		enum shk_toll toll = toll_of(&town, &cases[i]);
@@ -126,14 +125,13 @@ static void each_rule_has_its_edge(void **state)
 	town_close(&town);
 }
 
-static void only_who_is_cheaper_or_borrows_pays(void **state)
+static void only_who_is_cheaper_or_borrows_pays(void **)
 {
-	(void)state;
 	for (int toll = SHK_TOLL_UNKNOWN; toll <= SHK_TOLL_BORROWED; toll++)
 		assert_int_equal(shk_toll_is_due((enum shk_toll)toll), toll >= SHK_TOLL_CHEAPER);
 }
 
-static void a_pause_spares_one_tenants_borrowers_for_five_minutes(void **state)
+static void a_pause_spares_one_tenants_borrowers_for_five_minutes(void **)
 {
 	static const struct {
 		int64_t age_s; /* of tenant b's pause */
@@ -149,7 +147,6 @@ static void a_pause_spares_one_tenants_borrowers_for_five_minutes(void **state)
 	};
 	struct town town;
 
-	(void)state;
 	open_town(&town);
 	for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
 		shk_books_spending(&town.draft.books, "b")->paused_s = town.now_s - cases[i].age_s;
@@ -158,7 +155,7 @@ static void a_pause_spares_one_tenants_borrowers_for_five_minutes(void **state)
 	town_close(&town);
 }
 
-static void same_unit_is_blamed_only_for_a_pod_that_no_guarantee_covers(void **state)
+static void same_unit_is_blamed_only_for_a_pod_that_no_guarantee_covers(void **)
 {
 	static const struct shk_amount card = {GPU, 1, SHK_POOL_CARD};
 	struct shk_alloc alloc = {.tenant = "safe",
@@ -169,7 +166,6 @@ static void same_unit_is_blamed_only_for_a_pod_that_no_guarantee_covers(void **s
 	struct town town;
 	const struct shk_payee payee = {.view = &town.draft.view, .takes_back = true};
 
-	(void)state;
 	open_town(&town);
 	town.policy.protects_same_unit = true;
 	assert_int_equal(shk_toll_hindrances(&payee, &alloc), SHK_HINDRANCE_GUARANTEE);

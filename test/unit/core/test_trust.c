@@ -11,7 +11,7 @@ enum {
 };
 
 /* The isolation table, row by row: what two domains may hold on one node at each wall. */
-static void the_table_holds_in_both_directions(void **state)
+static void the_table_holds_in_both_directions(void **)
 {
 	static const struct {
 		int a, b;
@@ -36,7 +36,6 @@ static void the_table_holds_in_both_directions(void **state)
 	    {ODD, CARD, false, true, true, false},
 	};
 
-	(void)state;
 	for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
 		enum shk_pool_kind a = (enum shk_pool_kind)rows[i].a;
 		enum shk_pool_kind b = (enum shk_pool_kind)rows[i].b;
@@ -56,15 +55,14 @@ static void the_table_holds_in_both_directions(void **state)
 }
 
 /* The device plugin has switched sharing on or off, and kept the resource's name. */
-static void a_pool_that_changed_its_kind_is_not_shared(void **state)
+static void a_pool_that_changed_its_kind_is_not_shared(void **)
 {
-	(void)state;
 	assert_false(shk_trust_pair(SHK_POOL_CARD, SHK_POOL_SHARED, true, SHK_LEVEL_MIG));
 	assert_false(shk_trust_pair(SHK_POOL_SHARED_MIG, SHK_POOL_MIG, true, SHK_LEVEL_MIG));
 }
 
 /* DRA's names do not tell shared pools apart, but those of the device plugin do. */
-static void a_shared_dra_device_leaves_the_plugins_other_pool_open(void **state)
+static void a_shared_dra_device_leaves_the_plugins_other_pool_open(void **)
 {
 	const struct shk_amount held = {"gpu.nvidia.com", 1, SHK_POOL_SHARED};
 	const struct shk_alloc alloc = {.resources = {&held, 1}, .n_devices = 1};
@@ -73,7 +71,6 @@ static void a_shared_dra_device_leaves_the_plugins_other_pool_open(void **state)
 				      .kind = SHK_POOL_SHARED_MIG};
 	const struct shk_node node = {.base = NULL};
 
-	(void)state;
 	assert_true(shk_trust_admits(&node, &resident, &pool, SHK_LEVEL_MIG));
 }
 
@@ -86,11 +83,10 @@ static void two_tenants(struct town *town)
 	town->tenants[1]->tenant.pod_isolation = SHK_LEVEL_NODE;
 }
 
-static void a_soft_pool_belongs_to_one_domain(void **state)
+static void a_soft_pool_belongs_to_one_domain(void **)
 {
 	struct town town;
 
-	(void)state;
 	town_open(&town);
 	two_tenants(&town);
 	town_shared(&town, "n", 1, 4);
@@ -104,11 +100,10 @@ static void a_soft_pool_belongs_to_one_domain(void **state)
 	town_close(&town);
 }
 
-static void a_pool_that_several_domains_hold_admits_nobody(void **state)
+static void a_pool_that_several_domains_hold_admits_nobody(void **)
 {
 	struct town town;
 
-	(void)state;
 	town_open(&town);
 	two_tenants(&town);
 	town_shared(&town, "n", 2, 4);
@@ -122,11 +117,10 @@ static void a_pool_that_several_domains_hold_admits_nobody(void **state)
 	town_close(&town);
 }
 
-static void pods_without_a_tenant_share_with_nobody(void **state)
+static void pods_without_a_tenant_share_with_nobody(void **)
 {
 	struct town town;
 
-	(void)state;
 	town_open(&town);
 	two_tenants(&town);
 	town_shared(&town, "n", 2, 4);
@@ -142,11 +136,10 @@ static void pods_without_a_tenant_share_with_nobody(void **state)
 	town_close(&town);
 }
 
-static void infrastructure_may_join_a_tenants_shared_pool(void **state)
+static void infrastructure_may_join_a_tenants_shared_pool(void **)
 {
 	struct town town;
 
-	(void)state;
 	town_open(&town);
 	two_tenants(&town);
 	town_shared(&town, "n", 1, 4);
@@ -161,11 +154,10 @@ static void infrastructure_may_join_a_tenants_shared_pool(void **state)
 	town_close(&town);
 }
 
-static void infrastructure_is_nobody_as_resident_too(void **state)
+static void infrastructure_is_nobody_as_resident_too(void **)
 {
 	struct town town;
 
-	(void)state;
 	town_open(&town);
 	two_tenants(&town);
 	town.policy.across_domains = SHK_LEVEL_NODE;
@@ -177,7 +169,7 @@ static void infrastructure_is_nobody_as_resident_too(void **state)
 }
 
 /* Slices side by side: whoever of the two asks for more decides. */
-static void the_stricter_side_decides(void **state)
+static void the_stricter_side_decides(void **)
 {
 	static const struct {
 		enum shk_level newcomer, resident, tenant;
@@ -191,7 +183,6 @@ static void the_stricter_side_decides(void **state)
 	    {SHK_LEVEL_NONE, SHK_LEVEL_NODE, SHK_LEVEL_NONE, "TrustBoundary"},
 	};
 
-	(void)state;
 	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
 		struct shk_pod *resident;
 		struct shk_pod *newcomer;
@@ -213,12 +204,11 @@ static void the_stricter_side_decides(void **state)
 	}
 }
 
-static void a_foreign_pods_word_counts_only_as_far_as_its_tenant_may_go(void **state)
+static void a_foreign_pods_word_counts_only_as_far_as_its_tenant_may_go(void **)
 {
 	struct town town;
 	struct shk_pod *loud;
 
-	(void)state;
 	town_open(&town);
 	two_tenants(&town);
 	town_cards(&town, "n", 8);
@@ -236,12 +226,11 @@ static void a_foreign_pods_word_counts_only_as_far_as_its_tenant_may_go(void **s
 }
 
 /* The pool was cards when the first came; now it is shared. */
-static void a_resident_counts_by_what_its_pool_has_become(void **state)
+static void a_resident_counts_by_what_its_pool_has_become(void **)
 {
 	struct town town;
 	struct shk_pod *newcomer;
 
-	(void)state;
 	town_open(&town);
 	two_tenants(&town);
 	town_disguised(&town, "n", 2, 4);
@@ -254,13 +243,12 @@ static void a_resident_counts_by_what_its_pool_has_become(void **state)
 }
 
 /* A policy took network cards for GPUs, and was mended. */
-static void what_is_no_gpu_strands_nobody(void **state)
+static void what_is_no_gpu_strands_nobody(void **)
 {
 	static const char *const cards[] = {"nvidia.com/*"};
 	const struct shk_alloc *alloc;
 	struct town town;
 
-	(void)state;
 	town_open(&town);
 	two_tenants(&town);
 	town_offer(&town, town_cards(&town, "n", 8), "nvidia.com/hostdev", 4, 4);

@@ -18,12 +18,11 @@ static const char *about(struct town *town, const char *subject)
 	return shk_warning_index_find(&index, subject);
 }
 
-static void a_sum_concerns_all_that_add_to_it(void **state)
+static void a_sum_concerns_all_that_add_to_it(void **)
 {
 	static const char sum[] = "the guarantees in " GPU " add up to 10, and the cluster has 8";
 	struct town town;
 
-	(void)state;
 	town_open(&town);
 	town_cards(&town, "n", 8);
 	town_quota(town_tenant(&town, "a", NULL, "a"), GPU, 5, 9, 0);
@@ -49,12 +48,11 @@ static void a_sum_concerns_all_that_add_to_it(void **state)
 	town_close(&town);
 }
 
-static void an_overlap_concerns_both_pools(void **state)
+static void an_overlap_concerns_both_pools(void **)
 {
 	static const struct shk_requirement all = {.key = "x", .op = SHK_SELECTOR_NOT_EXISTS};
 	struct town town;
 
-	(void)state;
 	town_open(&town);
 	town_cards(&town, "n", 8);
 	town.node_pools[town.n_node_pools++] =
@@ -76,11 +74,10 @@ static void expect(struct town *town, const char *subject, const char *text)
 		fail_msg("expected %s, got %s", text ? text : "nothing", told ? told : "nothing");
 }
 
-static void a_plain_resource_counts_replicas_like_gpus(void **state)
+static void a_plain_resource_counts_replicas_like_gpus(void **)
 {
 	struct town town;
 
-	(void)state;
 	town_open(&town);
 	town_label(&town, town_cards(&town, "whole", 8), GPU ".product", "A10");
 	town_label(&town, town_disguised(&town, "shared", 4, 4), GPU ".product", "L4-SHARED");
@@ -95,7 +92,7 @@ static void a_plain_resource_counts_replicas_like_gpus(void **state)
 }
 
 /* The tenant is guaranteed 4 whole GPUs, with a ceiling of 6. */
-static void another_unit_caps_a_grant(void **state)
+static void another_unit_caps_a_grant(void **)
 {
 	static const struct {
 		int64_t guaranteed; /* in gpuEquivalents, with a ceiling of 6 too */
@@ -112,7 +109,6 @@ static void another_unit_caps_a_grant(void **state)
 	    {-1, GPU, 0, "ceiling of 9 " GPU " is capped by the tenant's ceiling of 6"},
 	};
 
-	(void)state;
 	for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
 		struct town town;
 		struct town_tenant *tenant;
@@ -140,7 +136,7 @@ static void another_unit_caps_a_grant(void **state)
 	}
 }
 
-static void a_protected_band_holds_several_classes(void **state)
+static void a_protected_band_holds_several_classes(void **)
 {
 	static const struct shk_priority_class classes[] = {
 	    {.name = "high", .value = 9},
@@ -153,7 +149,6 @@ static void a_protected_band_holds_several_classes(void **state)
 		const char *text;
 	} rows[] = {{1, false, "from low to high"}, {1, true, NULL}, {2, false, NULL}};
 
-	(void)state;
 	for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
 		struct town town;
 

@@ -28,7 +28,7 @@ static struct shk_node_base *base_of(struct town *town, struct town_node *node)
 	return base;
 }
 
-static void profiles_weigh_by_product(void **state)
+static void profiles_weigh_by_product(void **)
 {
 	static const struct {
 		const char *product;
@@ -54,7 +54,6 @@ static void profiles_weigh_by_product(void **state)
 	    {"NVIDIA-RTX-PRO-5000-Blackwell", "2g.24gb-me", SHK_MIG_CHARGE_MEMORY, {24, 48, 2, 24}},
 	};
 
-	(void)state;
 	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
 		struct town town;
 		struct town_node *node;
@@ -69,7 +68,7 @@ static void profiles_weigh_by_product(void **state)
 	}
 }
 
-static void an_unlisted_profile_is_weighed_by_labels_or_not_at_all(void **state)
+static void an_unlisted_profile_is_weighed_by_labels_or_not_at_all(void **)
 {
 	static const struct {
 		const char *slices;
@@ -80,7 +79,6 @@ static void an_unlisted_profile_is_weighed_by_labels_or_not_at_all(void **state)
 	    {"8", "9984", false}, {"1", "999999", false}, {"1", "0", false},
 	};
 
-	(void)state;
 	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
 		struct town town;
 		struct town_node *node;
@@ -98,7 +96,7 @@ static void an_unlisted_profile_is_weighed_by_labels_or_not_at_all(void **state)
 	}
 }
 
-static void node_facts_weigh_a_slice_without_a_memory_label(void **state)
+static void node_facts_weigh_a_slice_without_a_memory_label(void **)
 {
 	const struct shk_requirement any = {.key = "nvidia.com/gpu.count",
 					    .op = SHK_SELECTOR_EXISTS};
@@ -110,7 +108,6 @@ static void node_facts_weigh_a_slice_without_a_memory_label(void **state)
 	struct town_node *node;
 	struct shk_node_base base;
 
-	(void)state;
 	town_open(&town);
 	node = town_mig(&town, "n", "1g.11gb", 7);
 	town_label(&town, node, "mig-1g.11gb.slices.gi", "1");
@@ -121,13 +118,12 @@ static void node_facts_weigh_a_slice_without_a_memory_label(void **state)
 	town_close(&town);
 }
 
-static void memory_units_from_labels_are_rounded_up(void **state)
+static void memory_units_from_labels_are_rounded_up(void **)
 {
 	const struct expectation expected = {2, 8, 1, 11};
 	struct town town;
 	struct town_node *node;
 
-	(void)state;
 	town_open(&town);
 	town.policy.mig_charge = SHK_MIG_CHARGE_MEMORY;
 	node = town_mig(&town, "n", "1g.11gb", 7);
@@ -138,14 +134,13 @@ static void memory_units_from_labels_are_rounded_up(void **state)
 }
 
 /* Under single gpu.memory is the slice's: only the table can say what the card has. */
-static void single_slices_need_the_table_for_the_card(void **state)
+static void single_slices_need_the_table_for_the_card(void **)
 {
 	const struct expectation listed = {1, 7, 1, 10};
 	const struct expectation unlisted = {2, 8, 1, 11};
 	struct town town;
 	struct town_node *node;
 
-	(void)state;
 	town_open(&town);
 	node = town_single(&town, "n", 1);
 	expect(&base_of(&town, node)->pools[0], &listed);
@@ -159,14 +154,13 @@ static void single_slices_need_the_table_for_the_card(void **state)
 	town_close(&town);
 }
 
-static void cards_have_nominal_memory_or_what_the_label_says(void **state)
+static void cards_have_nominal_memory_or_what_the_label_says(void **)
 {
 	const struct expectation table = {1, 1, 7, 80};
 	const struct expectation label = {1, 1, 7, 45};
 	struct town town;
 	struct town_node *node;
 
-	(void)state;
 	town_open(&town);
 	node = town_cards(&town, "n", 1);
 	expect(&base_of(&town, node)->pools[0], &table);
@@ -180,13 +174,12 @@ static void cards_have_nominal_memory_or_what_the_label_says(void **state)
 	town_close(&town);
 }
 
-static void factor_and_price_are_found_by_the_bare_product(void **state)
+static void factor_and_price_are_found_by_the_bare_product(void **)
 {
 	static const struct shk_named_micro factors[] = {{"NVIDIA-H100-80GB-HBM3", 1300000}};
 	struct town town;
 	const struct shk_weight *weight;
 
-	(void)state;
 	town_open(&town);
 	town.policy.model_factors = factors;
 	town.policy.n_model_factors = 1;
@@ -199,7 +192,7 @@ static void factor_and_price_are_found_by_the_bare_product(void **state)
 
 /* --- charges --------------------------------------------------------------------------------- */
 
-static void seven_sevenths_and_their_like_make_exactly_one(void **state)
+static void seven_sevenths_and_their_like_make_exactly_one(void **)
 {
 	static const struct {
 		struct shk_weight weight;
@@ -211,7 +204,6 @@ static void seven_sevenths_and_their_like_make_exactly_one(void **state)
 	    {{true, 1, 1, 7, 80, 3, 1000000, -1}, 3},
 	};
 
-	(void)state;
 	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
 		struct shk_charge one;
 
@@ -220,12 +212,11 @@ static void seven_sevenths_and_their_like_make_exactly_one(void **state)
 	}
 }
 
-static void every_unit_is_charged(void **state)
+static void every_unit_is_charged(void **)
 {
 	const struct shk_weight weight = {true, 4, 8, 3, 40, 2, 1500000, 4000000};
 	struct shk_charge charge;
 
-	(void)state;
 	assert_true(shk_charge_weight(&weight, 2, &charge));
 	assert_int_equal(charge.parts[SHK_UNIT_GPU_EQUIVALENTS], SHK_PARTS * 3 / 4);
 	assert_int_equal(charge.parts[SHK_UNIT_COMPUTE_SLICES], UNITS(3));
@@ -235,13 +226,12 @@ static void every_unit_is_charged(void **state)
 		assert_true(charge.known[i]);
 }
 
-static void what_cannot_be_weighed_is_not_known(void **state)
+static void what_cannot_be_weighed_is_not_known(void **)
 {
 	const struct shk_weight weight = {true, 1, 1, 7, 0, 1, 1000000, -1};
 	const struct shk_weight blank = {.known = false};
 	struct shk_charge charge;
 
-	(void)state;
 	assert_true(shk_charge_weight(&weight, 1, &charge));
 	assert_true(charge.known[SHK_UNIT_GPU_EQUIVALENTS]);
 	assert_false(charge.known[SHK_UNIT_MEMORY_GIB]);
@@ -250,17 +240,16 @@ static void what_cannot_be_weighed_is_not_known(void **state)
 	assert_false(charge.known[SHK_UNIT_GPU_EQUIVALENTS]);
 }
 
-static void a_charge_that_does_not_fit_is_said(void **state)
+static void a_charge_that_does_not_fit_is_said(void **)
 {
 	const struct shk_weight dear = {true, 1, 1, 7, 80, 1, 1000000, INT64_C(100000000000000)};
 	struct shk_charge charge;
 
-	(void)state;
 	assert_true(shk_charge_weight(&dear, 16, &charge));
 	assert_false(shk_charge_weight(&dear, 2147483647, &charge));
 }
 
-static void a_vector_is_the_sum_of_its_resources(void **state)
+static void a_vector_is_the_sum_of_its_resources(void **)
 {
 	struct town town;
 	struct town_node *node;
@@ -270,7 +259,6 @@ static void a_vector_is_the_sum_of_its_resources(void **state)
 	const struct shk_vector vector = {both, 2};
 	const struct shk_vector unknown = {stray, 2};
 
-	(void)state;
 	town_open(&town);
 	node = town_mig(&town, "n", "1g.10gb", 7);
 	town_offer(&town, node, GPU, 2, 2);
@@ -286,7 +274,7 @@ static void a_vector_is_the_sum_of_its_resources(void **state)
 	town_close(&town);
 }
 
-static void a_model_is_whole_words_in_a_row(void **state)
+static void a_model_is_whole_words_in_a_row(void **)
 {
 	static const struct {
 		const char *unit;
@@ -309,7 +297,6 @@ static void a_model_is_whole_words_in_a_row(void **state)
 	    {GPU "/L40S", "Tesla-T4", false},
 	};
 
-	(void)state;
 	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
 		const struct shk_measure measure = shk_measure_read(cases[i].unit);
 
@@ -318,7 +305,7 @@ static void a_model_is_whole_words_in_a_row(void **state)
 	}
 }
 
-static void a_measure_takes_what_sits_on_its_model(void **state)
+static void a_measure_takes_what_sits_on_its_model(void **)
 {
 	static const struct shk_amount two = {GPU, 2, SHK_POOL_CARD};
 	const struct shk_alloc alloc = {
@@ -342,7 +329,6 @@ static void a_measure_takes_what_sits_on_its_model(void **state)
 	    {SHARED "/H100", 0},
 	};
 
-	(void)state;
 	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
 		const struct shk_measure measure = shk_measure_read(cases[i].unit);
 

@@ -9,7 +9,7 @@
 #include "shikiri/core/policy.h"
 #include "shikiri/core/workload.h"
 
-static void a_group_goes_before_a_controller(void **state)
+static void a_group_goes_before_a_controller(void **)
 {
 	static const struct {
 		struct shk_pod_group group;
@@ -23,7 +23,6 @@ static void a_group_goes_before_a_controller(void **state)
 	struct shk_pod pod = {.name = "p"};
 	struct shk_arena arena = {0};
 
-	(void)state;
 	assert_string_equal(shk_pod_workload(&pod, &arena), "Pod/p");
 	assert_string_equal(shk_alloc_workload(&(struct shk_alloc){.name = "p"}, &arena), "Pod/p");
 	pod.owner = (struct shk_owner){.kind = "Deployment", .name = "serve"};
@@ -34,30 +33,27 @@ static void a_group_goes_before_a_controller(void **state)
 	shk_arena_fini(&arena);
 }
 
-static void a_wrong_clock_gives_a_bounded_wait(void **state)
+static void a_wrong_clock_gives_a_bounded_wait(void **)
 {
-	(void)state;
 	assert_int_equal(shk_pending_seconds(0, 100), -1);
 	assert_int_equal(shk_pending_seconds(101, 100), 0);
 	assert_int_equal(shk_pending_seconds(1, 1800000000), 3660 * 86400);
 }
 
-static void stored_reasons_are_read_back(void **state)
+static void stored_reasons_are_read_back(void **)
 {
-	(void)state;
 	for (enum shk_end_reason reason = SHK_END_NONE; reason < SHK_END_VOIDED; reason++)
 		assert_int_equal(shk_end_reason_parse(shk_end_reason_name(reason)), reason);
 	assert_int_equal(shk_end_reason_parse("OfALaterRelease"), SHK_END_UNKNOWN);
 }
 
-static void an_example_price_is_known_after_the_policy_changed(void **state)
+static void an_example_price_is_known_after_the_policy_changed(void **)
 {
 	static const struct shk_named_micro prices[] = {{"NVIDIA-H200", 2000000},
 							{"NVIDIA-L40S", 1500000}};
 	static const struct shk_named_micro factors[] = {{"NVIDIA-H200", 3000000}};
 	struct shk_policy policy;
 
-	(void)state;
 	shk_policy_default(&policy);
 	assert_true(shk_policy_is_example_rate(&policy, "NVIDIA-H200", 6));
 	assert_false(shk_policy_is_example_rate(&policy, "NVIDIA-H200", 0));

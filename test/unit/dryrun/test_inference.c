@@ -188,11 +188,10 @@ static const char *expand(const char *text, struct shk_arena *arena)
 	return pods;
 }
 
-static void test_inferred(void **state)
+static void test_inferred(void **)
 {
 	struct shk_arena arena = {0};
 
-	(void)state;
 	for (size_t i = 0; i < N(inferred); i++) {
 		const char *pods = expand(inferred[i].text, &arena);
 
@@ -202,11 +201,10 @@ static void test_inferred(void **state)
 	shk_arena_fini(&arena);
 }
 
-static void test_refused(void **state)
+static void test_refused(void **)
 {
 	struct shk_arena arena = {0};
 
-	(void)state;
 	for (size_t i = 0; i < N(refused); i++) {
 		const char *pods = expand(refused[i].text, &arena);
 
@@ -216,13 +214,12 @@ static void test_refused(void **state)
 	shk_arena_fini(&arena);
 }
 
-static void test_details(void **state)
+static void test_details(void **)
 {
 	struct shk_arena arena = {0};
 	struct shk_dry_run_request request =
 	    decode(SPEC("resources: {gpu: 1, gpuType: nvidia.com/mig-1g.10gb}"), &arena);
 
-	(void)state;
 	assert_string_equal(request.order.pods[0]->needs[0].resource, "nvidia.com/mig-1g.10gb");
 	assert_string_equal(request.manifest.caveats[0],
 			    "Model/w: inferred 1 pod from spec and the counts on its path");
@@ -257,11 +254,10 @@ static void expect_limit(struct shk_buf *text, const char *words)
 
 #define OPEN "{apiVersion: example.com/v1, kind: Model, metadata: {name: w}, "
 
-static void test_nested_replicas_do_not_overflow(void **state)
+static void test_nested_replicas_do_not_overflow(void **)
 {
 	struct shk_buf text = {0};
 
-	(void)state;
 	shk_buf_puts(&text, OPEN);
 	repeat(&text, "replicas: 65536, roles: {", 50);
 	shk_buf_puts(&text, GPUS(1));
@@ -269,11 +265,10 @@ static void test_nested_replicas_do_not_overflow(void **state)
 	expect_limit(&text, "more than 1000 pods");
 }
 
-static void test_inherited_fields_are_bounded(void **state)
+static void test_inherited_fields_are_bounded(void **)
 {
 	struct shk_buf text = {0};
 
-	(void)state;
 	shk_buf_puts(&text, OPEN "annotations: {a: ");
 	repeat(&text, "x", 100000);
 	shk_buf_puts(&text, "}, roles: [");

@@ -20,13 +20,12 @@ static struct shk_plan plan(struct town *town, struct shk_pod **pods, size_t n,
 	return result;
 }
 
-static void each_pod_sees_the_earlier_ones(void **state)
+static void each_pod_sees_the_earlier_ones(void **)
 {
 	struct shk_pod *pods[3];
 	struct shk_plan result;
 	struct town town;
 
-	(void)state;
 	town_open(&town);
 	town_quota(town_tenant(&town, "a", NULL, "a"), "gpuEquivalents", 2, 3, -1);
 	town_quota(town.tenants[0], "memoryGiB", -1, 1000, -1);
@@ -54,13 +53,12 @@ static void each_pod_sees_the_earlier_ones(void **state)
 	town_close(&town);
 }
 
-static void the_worst_pod_speaks_for_the_whole(void **state)
+static void the_worst_pod_speaks_for_the_whole(void **)
 {
 	struct shk_pod *pods[4];
 	struct shk_plan result;
 	struct town town;
 
-	(void)state;
 	town_open(&town);
 	town_quota(town_tenant(&town, "a", NULL, "a"), "gpuEquivalents", -1, 1, -1);
 	town_tenant(&town, "b", NULL, "b");
@@ -87,14 +85,13 @@ static void the_worst_pod_speaks_for_the_whole(void **state)
 	town_close(&town);
 }
 
-static void feasible_nodes_are_listed_first_and_the_list_is_bounded(void **state)
+static void feasible_nodes_are_listed_first_and_the_list_is_bounded(void **)
 {
 	const struct shk_plan_options two = {.max_nodes = 2};
 	struct shk_pod *pod;
 	struct shk_plan result;
 	struct town town;
 
-	(void)state;
 	town_open(&town);
 	town_tenant(&town, "a", NULL, "a");
 	town_mig(&town, "n1", "1g.10gb", 7);
@@ -112,12 +109,11 @@ static void feasible_nodes_are_listed_first_and_the_list_is_bounded(void **state
 	town_close(&town);
 }
 
-static void nothing_to_place_fits(void **state)
+static void nothing_to_place_fits(void **)
 {
 	struct shk_plan result;
 	struct town town;
 
-	(void)state;
 	town_open(&town);
 	town_settle(&town);
 	result = plan(&town, NULL, 0, &all);
@@ -126,13 +122,12 @@ static void nothing_to_place_fits(void **state)
 	town_close(&town);
 }
 
-static void a_cluster_without_nodes_fits_nothing(void **state)
+static void a_cluster_without_nodes_fits_nothing(void **)
 {
 	struct shk_pod *pod;
 	struct shk_plan result;
 	struct town town;
 
-	(void)state;
 	town_open(&town);
 	town_tenant(&town, "a", NULL, "a");
 	town_settle(&town);
@@ -145,13 +140,12 @@ static void a_cluster_without_nodes_fits_nothing(void **state)
 	town_close(&town);
 }
 
-static void tenants_of_one_plan_have_their_rows_once(void **state)
+static void tenants_of_one_plan_have_their_rows_once(void **)
 {
 	struct shk_pod *pods[3];
 	struct shk_plan result;
 	struct town town;
 
-	(void)state;
 	town_open(&town);
 	town_quota(town_tenant(&town, "a", NULL, "a"), "gpuEquivalents", -1, 8, -1);
 	town_quota(town_tenant(&town, "b", NULL, "b"), "gpuEquivalents", -1, 8, -1);
@@ -168,12 +162,11 @@ static void tenants_of_one_plan_have_their_rows_once(void **state)
 	town_close(&town);
 }
 
-static void nodes_can_be_added_to_a_draft(void **state)
+static void nodes_can_be_added_to_a_draft(void **)
 {
 	const struct shk_node *node;
 	struct town town;
 
-	(void)state;
 	town_open(&town);
 	town_cards(&town, "n2", 8);
 	town_settle(&town);
@@ -196,11 +189,10 @@ static struct shk_pod running(struct town *town, const char *uid, const char *no
 	return pod;
 }
 
-static void pods_take_their_places(void **state)
+static void pods_take_their_places(void **)
 {
 	struct town town;
 
-	(void)state;
 	town_open(&town);
 	town_quota(town_tenant(&town, "a", NULL, "a"), GPU, 1, -1, -1);
 	town_cards(&town, "n1", 8);
@@ -228,14 +220,13 @@ static void pods_take_their_places(void **state)
 	town_close(&town);
 }
 
-static void a_view_can_be_extended_by_copies(void **state)
+static void a_view_can_be_extended_by_copies(void **)
 {
 	const struct shk_hypothetical wishes[] = {{"n1", 2}, {"n2", 1}, {"n1", 1}};
 	const struct shk_hypothetical nowhere[] = {{"n1", 1}, {"n3", 1}};
 	struct shk_view view;
 	struct town town;
 
-	(void)state;
 	town_open(&town);
 	town_tenant(&town, "a", NULL, "a");
 	town_cards(&town, "n1", 8);

@@ -9,11 +9,10 @@ static struct shk_pod *ranked(const char *name, int64_t priority, int64_t gpus)
 	return pod;
 }
 
-static void victims_have_the_lowest_priority_then_the_latest_start(void **state)
+static void victims_have_the_lowest_priority_then_the_latest_start(void **)
 {
 	struct shk_pod *pod = ranked("new", 9, 1);
 
-	(void)state;
 	town_cards(&town, "n", 3);
 	town_settle(&town);
 	add_pod(ranked("early", 1, 1), "n")->started_s = 100;
@@ -29,12 +28,11 @@ static void victims_have_the_lowest_priority_then_the_latest_start(void **state)
 	assert_int_equal(dry_run(pod).outcome, SHK_OUTCOME_NO_FIT);
 }
 
-static void the_node_with_the_lowest_victim_wins(void **state)
+static void the_node_with_the_lowest_victim_wins(void **)
 {
 	const char *nodes[] = {"n1", "n2", "n3"};
 	const int64_t priorities[] = {2, 1, 3};
 
-	(void)state;
 	for (size_t i = 0; i < N(nodes); i++)
 		town_cards(&town, nodes[i], 1);
 	town_settle(&town);
@@ -43,9 +41,8 @@ static void the_node_with_the_lowest_victim_wins(void **state)
 	assert_string_equal(dry_run(ranked("new", 9, 1)).pods[0].node, "n2");
 }
 
-static void long_lists_of_victims_are_cut(void **state)
+static void long_lists_of_victims_are_cut(void **)
 {
-	(void)state;
 	town_cards(&town, "n", 10);
 	town_settle(&town);
 	for (int i = 0; i < 10; i++)
@@ -53,11 +50,10 @@ static void long_lists_of_victims_are_cut(void **state)
 	expect_detail(ranked("new", 9, 10), " and 2 more");
 }
 
-static void pods_without_gpus_preempt_for_cpu(void **state)
+static void pods_without_gpus_preempt_for_cpu(void **)
 {
 	struct shk_pod *pod = ranked("new", 9, 0);
 
-	(void)state;
 	town_node(&town, "down")->facts.ready = false;
 	town_node(&town, "n");
 	town_node(&town, "small")->facts.load.cpu_milli = 1000;
@@ -70,14 +66,13 @@ static void pods_without_gpus_preempt_for_cpu(void **state)
 	expect_detail(pod, "requests 64 of cpu, 63 free");
 }
 
-static void a_pdb_protects_a_pod_while_there_is_another_victim(void **state)
+static void a_pdb_protects_a_pod_while_there_is_another_victim(void **)
 {
 	static const struct shk_pair label = {"app", "db"};
 	static const struct shk_requirement has_app = {.key = "app", .op = SHK_SELECTOR_EXISTS};
 	static const struct shk_budget pdb = {"a", "db", .selector = {&has_app, 1}};
 	static const struct shk_budget *const pdbs[] = {&pdb};
 
-	(void)state;
 	town_cards(&town, "n", 2);
 	town_settle(&town);
 	add_pod(ranked("db", 1, 1), "n")->labels = (struct shk_labels){&label, 1};
@@ -88,9 +83,8 @@ static void a_pdb_protects_a_pod_while_there_is_another_victim(void **state)
 	expect_detail(ranked("new", 2, 1), "preempting 1 pod: db");
 }
 
-static void preemption_for_quota_needs_the_policy_setting(void **state)
+static void preemption_for_quota_needs_the_policy_setting(void **)
 {
-	(void)state;
 	town_quota(town.tenants[0], "gpuEquivalents", 1, 1, -1);
 	town_cards(&town, "n", 8);
 	town_settle(&town);
@@ -104,13 +98,12 @@ static void preemption_for_quota_needs_the_policy_setting(void **state)
 	assert_false(shk_reason_invites_preemption(SHK_REASON_BUDGET_SPENT));
 }
 
-static void reclaim_evicts_unprotected_borrowers_without_naming_them(void **state)
+static void reclaim_evicts_unprotected_borrowers_without_naming_them(void **)
 {
 	static const struct shk_budget pdb = {"b", "all", .selects_all = true};
 	static const struct shk_budget *const pdbs[] = {&pdb};
 	struct shk_pod *pod = ranked("new", 0, 1);
 
-	(void)state;
 	town_quota(town.tenants[0], "gpuEquivalents", 1, 1, 1);
 	town_quota(town.tenants[1], "gpuEquivalents", 0, 2, -1);
 	town_cards(&town, "n", 1);
@@ -129,17 +122,15 @@ static void reclaim_evicts_unprotected_borrowers_without_naming_them(void **stat
 	assert_int_equal(dry_run(pod).outcome, SHK_OUTCOME_NO_FIT);
 }
 
-static void a_cluster_without_nodes_has_no_victims(void **state)
+static void a_cluster_without_nodes_has_no_victims(void **)
 {
-	(void)state;
 	town_settle(&town);
 	order.cluster.reclaim_evicts = true;
 	assert_int_equal(dry_run(ranked("new", 9, 1)).outcome, SHK_OUTCOME_NO_FIT);
 }
 
-static void a_band_that_preempts_nothing_gets_no_victims(void **state)
+static void a_band_that_preempts_nothing_gets_no_victims(void **)
 {
-	(void)state;
 	town.bands[town.n_bands++] = (struct shk_band){
 	    .name = "batch", .min_priority = 5, .max_priority = 5, .lists_preempts = true};
 	town_cards(&town, "n", 1);

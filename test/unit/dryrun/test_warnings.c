@@ -17,7 +17,7 @@ static struct shk_manifest resolve(const struct shk_pod *pod, const struct shk_p
 	return manifest;
 }
 
-static void admission_may_set_the_scheduler_name(void **state)
+static void admission_may_set_the_scheduler_name(void **)
 {
 	static const struct shk_requirement guarded = {.key = SHK_LABEL_GUARDED,
 						       .op = SHK_SELECTOR_EXISTS};
@@ -32,7 +32,6 @@ static void admission_may_set_the_scheduler_name(void **state)
 	static struct shk_doors doors = {.is_known = true, .n = 1};
 	const struct shk_pod_origin origin = {.workload = "Pod/p"};
 
-	(void)state;
 	town_settle(&town);
 	town.draft.view.doors = &doors;
 	for (size_t i = 0; i < N(rows); i++) {
@@ -43,7 +42,7 @@ static void admission_may_set_the_scheduler_name(void **state)
 	}
 }
 
-static void a_pod_is_invalid_only_while_the_policies_are_known(void **state)
+static void a_pod_is_invalid_only_while_the_policies_are_known(void **)
 {
 	static const struct shk_door items[] = {
 	    {.resource = SHK_POLICIES_RESOURCE, .name = SHK_VARIABLE_POLICY},
@@ -62,7 +61,6 @@ static void a_pod_is_invalid_only_while_the_policies_are_known(void **state)
 	static struct shk_tenancy tenancy;
 	const struct shk_pod_origin origin = {"Job/j", .breaks[SHK_RULE_VARIABLE] = true};
 
-	(void)state;
 	town_settle(&town);
 	shk_tenancy_build(&town.arena, town.draft.view.tenancy->documents, namespaces, 1, &tenancy);
 	town.draft.view.tenancy = &tenancy;
@@ -76,12 +74,11 @@ static void a_pod_is_invalid_only_while_the_policies_are_known(void **state)
 	}
 }
 
-static void misspelled_resources_get_a_suggestion(void **state)
+static void misspelled_resources_get_a_suggestion(void **)
 {
 	const char *rows[][2] = {{"nvidia.com/gpus", "mean nvidia.com/gpu?"},
 				 {"nvidia.com/MIG-1g.10gb", "mean nvidia.com/mig-<profile>?"}};
 
-	(void)state;
 	town_settle(&town);
 	for (size_t i = 0; i < N(rows); i++) {
 		const struct shk_pod_origin origin = {"Pod/p", .gpu_names = rows[i],
@@ -92,7 +89,7 @@ static void misspelled_resources_get_a_suggestion(void **state)
 	}
 }
 
-static void a_daemon_set_has_a_pod_for_each_matching_node(void **state)
+static void a_daemon_set_has_a_pod_for_each_matching_node(void **)
 {
 	static const struct shk_requirement rack = {.key = "rack", .op = SHK_SELECTOR_EXISTS};
 	static const struct {
@@ -110,7 +107,6 @@ static void a_daemon_set_has_a_pod_for_each_matching_node(void **state)
 	const struct shk_pod_origin origin = {"DaemonSet/d", .is_per_node = true};
 	struct shk_pod *pod = gpu_pod("d", "a", 1);
 
-	(void)state;
 	town_cards(&town, "n1", 1);
 	town_cards(&town, "n2", 1);
 	town_settle(&town);

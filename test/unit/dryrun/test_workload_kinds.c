@@ -155,9 +155,8 @@ static const char *describe(const struct shk_pod *pod, const struct shk_pod_orig
 				pod->placement && pod->placement->selector.n > 0 ? "@" : "");
 }
 
-static void test_kinds(void **state)
+static void test_kinds(void **)
 {
-	(void)state;
 	for (size_t i = 0; i < N(cases); i++) {
 		struct shk_arena arena = {0};
 		struct shk_dry_run_request request = {.n_hypothetical = 0};
@@ -182,14 +181,13 @@ static void test_kinds(void **state)
 	}
 }
 
-static void test_runtime_references_are_bounded(void **state)
+static void test_runtime_references_are_bounded(void **)
 {
 	struct shk_arena arena = {0};
 	struct shk_dry_run_request request;
 	struct shk_error err;
 	struct shk_buf text = {0};
 
-	(void)state;
 	shk_buf_puts(&text, "{kind: LLMInferenceServiceConfig, metadata: {name: c}, spec: {a: ");
 	repeat(&text, "x", 100000);
 	shk_buf_puts(

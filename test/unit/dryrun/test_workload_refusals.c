@@ -135,27 +135,24 @@ static void check(const struct example *example,
 	shk_arena_fini(&arena);
 }
 
-static void test_invalid(void **state)
+static void test_invalid(void **)
 {
-	(void)state;
 	for (size_t i = 0; i < N(invalid); i++)
 		check(&invalid[i], first_fault);
 }
 
-static void test_warned(void **state)
+static void test_warned(void **)
 {
-	(void)state;
 	for (size_t i = 0; i < N(warned); i++)
 		check(&warned[i], first_warning);
 }
 
-static void test_unreadable(void **state)
+static void test_unreadable(void **)
 {
 	struct shk_arena arena = {0};
 	struct shk_dry_run_request request;
 	struct shk_error err;
 
-	(void)state;
 	for (size_t i = 0; i < N(unreadable); i++) {
 		const char *text = unreadable[i].text;
 

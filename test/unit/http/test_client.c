@@ -27,7 +27,7 @@ static bool is_named(const struct name_case *c)
 	return shk_client_is_named(&name, c->accepted);
 }
 
-static void equal_names_are_accepted(void **state)
+static void equal_names_are_accepted(void **)
 {
 	static const struct name_case cases[] = {
 	    NAME(COMMON, "system:kube-scheduler", "system:kube-scheduler"),
@@ -41,14 +41,13 @@ static void equal_names_are_accepted(void **state)
 	    NAME(ADDRESS, "\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0\1", "0:0:0:0:0:0:0:1"),
 	};
 
-	(void)state;
 	for (size_t i = 0; i < COUNT(cases); i++) {
 		if (!is_named(&cases[i]))
 			fail_msg("case %zu: %s", i, cases[i].accepted);
 	}
 }
 
-static void other_names_are_not(void **state)
+static void other_names_are_not(void **)
 {
 	static const struct name_case cases[] = {
 	    NAME(COMMON, "system:kube-scheduler", "system:kube-schedule"),
@@ -76,18 +75,16 @@ static void other_names_are_not(void **state)
 	    NAME(UNSET, "scheduler", "scheduler"),
 	};
 
-	(void)state;
 	for (size_t i = 0; i < COUNT(cases); i++) {
 		if (is_named(&cases[i]))
 			fail_msg("case %zu: %s", i, cases[i].accepted);
 	}
 }
 
-static void nothing_stands_for_nobody(void **state)
+static void nothing_stands_for_nobody(void **)
 {
 	const enum shk_client_verdict zero = 0;
 
-	(void)state;
 	assert_string_equal(shk_client_verdict_name(zero), "none");
 	assert_int_not_equal(zero, SHK_CLIENT_ADMITTED);
 }

@@ -11,7 +11,7 @@
 #define FAILED   SHK_PROBLEM_PRECONDITION_FAILED
 #define REQUIRED SHK_PROBLEM_PRECONDITION_REQUIRED
 
-static void judges(void **state)
+static void judges(void **)
 {
 	static const struct {
 		const char *if_match;
@@ -40,7 +40,6 @@ static void judges(void **state)
 	    {"\"7\"", "*", "\"7\"", FAILED},
 	};
 
-	(void)state;
 	for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++)
 		assert_int_equal(
 		    shk_conditions_judge(cases[i].if_match, cases[i].if_none_match, cases[i].etag),

@@ -21,9 +21,8 @@ static void expect(uint64_t known, const char *text)
 	shk_buf_fini(&out);
 }
 
-static void an_event_sums_up_what_was_missed(void **state)
+static void an_event_sums_up_what_was_missed(void **)
 {
-	(void)state;
 	expect(12, "");
 	expect(11, "id: 12\nevent: change\ndata: {\"seq\":12,\"changed\":[\"waiting\"]}\n\n");
 	expect(9,
@@ -33,12 +32,11 @@ static void an_event_sums_up_what_was_missed(void **state)
 	       "\"waiting\",\"tenants\",\"policy\",\"reclaims\"]}\n\n");
 }
 
-static void an_id_is_a_number(void **state)
+static void an_id_is_a_number(void **)
 {
 	const char *const bad[] = {"", "x", "-1", "1.5", "9223372036854775808"};
 	uint64_t id = 7;
 
-	(void)state;
 	for (size_t i = 0; i < sizeof bad / sizeof bad[0]; i++)
 		assert_false(shk_event_read_id(bad[i], &id));
 	assert_int_equal(id, 7);

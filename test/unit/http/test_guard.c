@@ -26,13 +26,12 @@ static bool judge(const char *method, const struct shk_header *headers, size_t n
 	return shk_guard_framing(&head, framing, refusal);
 }
 
-static void framing_accepts_one_length(void **state)
+static void framing_accepts_one_length(void **)
 {
 	const struct shk_header headers[] = {{"Host", "a"}, {"content-LENGTH", "17"}};
 	struct shk_framing framing;
 	struct shk_refusal refusal;
 
-	(void)state;
 	assert_true(judge("POST", headers, COUNT(headers), &framing, &refusal));
 	assert_true(framing.has_length);
 	assert_int_equal(framing.length, 17);
@@ -40,14 +39,13 @@ static void framing_accepts_one_length(void **state)
 	assert_false(framing.has_length);
 }
 
-static void framing_saturates_huge_lengths(void **state)
+static void framing_saturates_huge_lengths(void **)
 {
 	const struct shk_header headers[] = {{"Host", "a"},
 					     {"Content-Length", "99999999999999999999"}};
 	struct shk_framing framing;
 	struct shk_refusal refusal;
 
-	(void)state;
 	assert_true(judge("POST", headers, COUNT(headers), &framing, &refusal));
 	assert_true(framing.length == UINT64_MAX);
 }
@@ -57,7 +55,7 @@ struct framing_case {
 	unsigned status;
 };
 
-static void framing_refuses(void **state)
+static void framing_refuses(void **)
 {
 	static const struct framing_case cases[] = {
 	    {{{"Content-Length", "1"}}, 400}, /* no Host */
@@ -81,7 +79,6 @@ static void framing_refuses(void **state)
 	    {{{"Host", "a"}, {"Content-Length", "5,5"}}, 400},
 	};
 
-	(void)state;
 	for (size_t i = 0; i < COUNT(cases); i++) {
 		struct shk_framing framing;
 		struct shk_refusal refusal;
@@ -96,7 +93,7 @@ static void framing_refuses(void **state)
 	}
 }
 
-static void framing_refuses_torn_heads(void **state)
+static void framing_refuses_torn_heads(void **)
 {
 	const struct shk_header host = {"Host", "a"};
 	const struct shk_head head = {.method = "GET",
@@ -108,32 +105,29 @@ static void framing_refuses_torn_heads(void **state)
 	struct shk_framing framing;
 	struct shk_refusal refusal;
 
-	(void)state;
 	assert_false(shk_guard_framing(&head, &framing, &refusal));
 	assert_int_equal(refusal.status, 400);
 }
 
-static void framing_refuses_bodies_of_get(void **state)
+static void framing_refuses_bodies_of_get(void **)
 {
 	const struct shk_header headers[] = {{"Host", "a"}, {"Content-Length", "1"}};
 	const struct shk_header none[] = {{"Host", "a"}, {"Content-Length", "0"}};
 	struct shk_framing framing;
 	struct shk_refusal refusal;
 
-	(void)state;
 	assert_false(judge("GET", headers, COUNT(headers), &framing, &refusal));
 	assert_false(judge("HEAD", headers, COUNT(headers), &framing, &refusal));
 	assert_true(judge("DELETE", headers, COUNT(headers), &framing, &refusal));
 	assert_true(judge("GET", none, COUNT(none), &framing, &refusal));
 }
 
-static void framing_lets_http_1_0_go_without_host(void **state)
+static void framing_lets_http_1_0_go_without_host(void **)
 {
 	const struct shk_head head = {.method = "GET", .uri = "/", .version = "HTTP/1.0"};
 	struct shk_framing framing;
 	struct shk_refusal refusal;
 
-	(void)state;
 	assert_true(shk_guard_framing(&head, &framing, &refusal));
 }
 
@@ -142,7 +136,7 @@ struct path_case {
 	const char *path; /* NULL: refused */
 };
 
-static void path_is_decoded_or_refused(void **state)
+static void path_is_decoded_or_refused(void **)
 {
 	static const struct path_case cases[] = {
 	    {"/", "/"},
@@ -185,7 +179,6 @@ static void path_is_decoded_or_refused(void **state)
 	};
 	struct shk_arena arena;
 
-	(void)state;
 	shk_arena_init(&arena, 0);
 	for (size_t i = 0; i < COUNT(cases); i++) {
 		struct shk_refusal refusal = {0};
@@ -201,14 +194,13 @@ static void path_is_decoded_or_refused(void **state)
 	shk_arena_fini(&arena);
 }
 
-static void query_is_decoded(void **state)
+static void query_is_decoded(void **)
 {
 	const struct shk_param *params;
 	struct shk_refusal refusal;
 	struct shk_arena arena;
 	size_t n;
 
-	(void)state;
 	shk_arena_init(&arena, 0);
 	assert_true(
 	    shk_guard_query("/a?x=1&verbose&&y=a%20b+c&z==&", &arena, &params, &n, &refusal));
@@ -226,13 +218,12 @@ static void query_is_decoded(void **state)
 	shk_arena_fini(&arena);
 }
 
-static void query_is_refused(void **state)
+static void query_is_refused(void **)
 {
 	static const char *const uris[] = {"/?a=%00", "/?a=%",     "/?a=%4",   "/?a=%4&b=1",
 					   "/?%0a=1", "/?a=1&a=1", "/?a&b&a=2"};
 	struct shk_arena arena;
 
-	(void)state;
 	shk_arena_init(&arena, 0);
 	for (size_t i = 0; i < COUNT(uris); i++) {
 		const struct shk_param *params;
@@ -245,7 +236,7 @@ static void query_is_refused(void **state)
 	shk_arena_fini(&arena);
 }
 
-static void query_has_a_limit(void **state)
+static void query_has_a_limit(void **)
 {
 	char uri[8 * (SHK_GUARD_MAX_PARAMS + 2)] = "/?";
 	const struct shk_param *params;
@@ -254,7 +245,6 @@ static void query_has_a_limit(void **state)
 	size_t len = 2;
 	size_t n;
 
-	(void)state;
 	shk_arena_init(&arena, 0);
 	for (int i = 0; i < SHK_GUARD_MAX_PARAMS; i++)
 		len += (size_t)snprintf(uri + len, sizeof uri - len, "p%d&", i);
@@ -265,11 +255,10 @@ static void query_has_a_limit(void **state)
 	shk_arena_fini(&arena);
 }
 
-static void request_ids_are_harmless(void **state)
+static void request_ids_are_harmless(void **)
 {
 	char longest[66];
 
-	(void)state;
 	memset(longest, 'a', sizeof longest);
 	longest[65] = '\0';
 	assert_false(shk_guard_is_request_id(longest));
@@ -282,7 +271,7 @@ static void request_ids_are_harmless(void **state)
 	assert_false(shk_guard_is_request_id("\xc3\xa4"));
 }
 
-static void only_loopback_names_are_ours(void **state)
+static void only_loopback_names_are_ours(void **)
 {
 	static const char *const ours[] = {"localhost",      "LocalHost:8444", "127.0.0.1",
 					   "127.0.0.1:8444", "127.1.2.3:1",    "[::1]",
@@ -304,7 +293,6 @@ static void only_loopback_names_are_ours(void **state)
 					     "localhost:80:80",
 					     "[::ffff:127.0.0.1]"};
 
-	(void)state;
 	for (size_t i = 0; i < sizeof ours / sizeof ours[0]; i++)
 		assert_true(shk_guard_is_loopback(ours[i]));
 	for (size_t i = 0; i < sizeof others / sizeof others[0]; i++)

@@ -22,11 +22,10 @@ static int take_all(struct shk_limits *limits, const char *const who[2], int64_t
 	return n;
 }
 
-static void a_burst_is_paid_off_one_by_one(void **state)
+static void a_burst_is_paid_off_one_by_one(void **)
 {
 	struct shk_limits *limits = shk_limits_new();
 
-	(void)state;
 	assert_int_equal(take_all(limits, ann, 1000), 10);
 	assert_false(shk_limits_allow(limits, &ten, ann, 1019));
 	assert_true(shk_limits_allow(limits, &ten, ann, 1020));
@@ -36,11 +35,10 @@ static void a_burst_is_paid_off_one_by_one(void **state)
 	shk_limits_free(limits);
 }
 
-static void what_was_known_afterwards_is_owed(void **state)
+static void what_was_known_afterwards_is_owed(void **)
 {
 	struct shk_limits *limits = shk_limits_new();
 
-	(void)state;
 	shk_limits_charge(limits, ann, 1000, 1000);
 	assert_int_equal(take_all(limits, ann, 1800), 0); /* a burst is worth 200 ms */
 	assert_int_equal(take_all(limits, ann, 1900), 5);
@@ -48,13 +46,12 @@ static void what_was_known_afterwards_is_owed(void **state)
 	shk_limits_free(limits);
 }
 
-static void nobody_pays_for_another(void **state)
+static void nobody_pays_for_another(void **)
 {
 	static const char *const others[][2] = {
 	    {"user", "ben"}, {"address", "ann"}, {"use", "rann"}};
 	struct shk_limits *limits = shk_limits_new();
 
-	(void)state;
 	assert_int_equal(take_all(limits, ann, 1000), 10);
 	for (int i = 0; i < 3; i++)
 		assert_int_equal(take_all(limits, others[i], 1000), 10);

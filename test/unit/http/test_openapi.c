@@ -120,9 +120,8 @@ static size_t count_operations(const struct shk_value *document)
 	return n;
 }
 
-static void every_route_is_told_once(void **state)
+static void every_route_is_told_once(void **)
 {
-	(void)state;
 	for (int has_snapshot = 0; has_snapshot <= 1; has_snapshot++) {
 		struct shk_value *document = read_document(has_snapshot);
 		size_t n = 0;

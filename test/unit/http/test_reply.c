@@ -24,11 +24,10 @@ static void teardown(struct shk_exchange *x)
 	shk_buf_fini(&x->reply.body);
 }
 
-static void problems_are_complete(void **state)
+static void problems_are_complete(void **)
 {
 	struct shk_exchange x;
 
-	(void)state;
 	setup(&x);
 	shk_reply_problem(&x, SHK_PROBLEM_NOT_FOUND, "there is no tenant \"%s\"", "a");
 	assert_int_equal(x.reply.status, 404);
@@ -46,7 +45,7 @@ struct error_case {
 	unsigned http;
 };
 
-static void errors_become_problems(void **state)
+static void errors_become_problems(void **)
 {
 	static const struct error_case cases[] = {
 	    {"", SHK_E_INPUT, 400},
@@ -65,7 +64,6 @@ static void errors_become_problems(void **state)
 	    {"", SHK_OK, 500},
 	};
 
-	(void)state;
 	for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
 		struct shk_exchange x;
 		struct shk_error err = {.status = cases[i].status, .text = "why"};
@@ -82,11 +80,10 @@ static void errors_become_problems(void **state)
 	}
 }
 
-static void stored_documents_have_an_etag(void **state)
+static void stored_documents_have_an_etag(void **)
 {
 	struct shk_exchange x;
 
-	(void)state;
 	setup(&x);
 	shk_reply_etag(&x, 0);
 	assert_null(x.reply.etag);
@@ -95,7 +92,7 @@ static void stored_documents_have_an_etag(void **state)
 	teardown(&x);
 }
 
-static void media_types_are_told_apart(void **state)
+static void media_types_are_told_apart(void **)
 {
 	static const struct {
 		const char *type;
@@ -110,7 +107,6 @@ static void media_types_are_told_apart(void **state)
 	    {"text/html, application/yaml", false},
 	};
 
-	(void)state;
 	for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
 		const struct shk_header headers[] = {{"Content-Type", cases[i].type},
 						     {"Accept", cases[i].type}};
@@ -125,7 +121,7 @@ static void media_types_are_told_apart(void **state)
 	}
 }
 
-static void flags_are_true_or_false(void **state)
+static void flags_are_true_or_false(void **)
 {
 	static const struct {
 		const char *text;
@@ -139,7 +135,6 @@ static void flags_are_true_or_false(void **state)
 	struct shk_exchange x;
 	bool value;
 
-	(void)state;
 	for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
 		const struct shk_param param = {"prune", cases[i].text};
 
@@ -187,13 +182,12 @@ static char *read_page(const char *limit, const char *token, char *ret_names, si
 	return next;
 }
 
-static void pages_follow_each_other(void **state)
+static void pages_follow_each_other(void **)
 {
 	char names[16];
 	char *token;
 	char *next;
 
-	(void)state;
 	token = read_page("2", "", names, sizeof names);
 	assert_string_equal(names, "ab");
 	next = read_page("2", token, names, sizeof names);
@@ -210,7 +204,7 @@ static void pages_follow_each_other(void **state)
 	free(token);
 }
 
-static void bad_pages_are_refused(void **state)
+static void bad_pages_are_refused(void **)
 {
 	static const struct shk_param cases[] = {
 	    {"limit", "0"},      {"limit", "1001"},   {"limit", "-1"},      {"limit", "many"},
@@ -218,7 +212,6 @@ static void bad_pages_are_refused(void **state)
 	    {"continue", "261"}, {"continue", "16g"}, {"continue", "1616"},
 	};
 
-	(void)state;
 	for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
 		struct shk_exchange x;
 		struct shk_page page;

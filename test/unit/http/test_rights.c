@@ -44,12 +44,11 @@ static struct shk_rights ask(struct town *town, const struct caller *caller)
 	return shk_rights_of(&person, &town->documents, &town->arena);
 }
 
-static void documents_and_two_groups_decide(void **state)
+static void documents_and_two_groups_decide(void **)
 {
 	struct town town;
 	struct shk_tenant *vision;
 
-	(void)state;
 	town_open(&town);
 	vision = &town_tenant(&town, "vision", NULL, "vision-ns")->tenant;
 	vision->admins = (struct shk_people){.groups = vision_leads, .n_groups = 1};
@@ -68,13 +67,12 @@ static void documents_and_two_groups_decide(void **state)
 	town_close(&town);
 }
 
-static void only_own_tenants_are_listed(void **state)
+static void only_own_tenants_are_listed(void **)
 {
 	const struct caller lea = {"lea", {"vision-leads"}, 0, 0, 0};
 	const struct caller root = {"root", {"shikiri:admins", "vision-leads"}, 0, 0, 0};
 	struct town town;
 
-	(void)state;
 	town_open(&town);
 	town_tenant(&town, "nlp", NULL, "nlp-ns");
 	town_tenant(&town, "vision", NULL, "vision-ns")->tenant.admins =

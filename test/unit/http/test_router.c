@@ -17,9 +17,8 @@ static enum shk_routed find(enum shk_listener listener, const char *method, cons
 	return shk_route_find(listener, method, path, arena, found);
 }
 
-static void every_row_is_complete(void **state)
+static void every_row_is_complete(void **)
 {
-	(void)state;
 	assert_true(shk_n_routes > 20);
 	for (size_t i = 0; i < shk_n_routes; i++) {
 		const struct shk_route *route = &shk_routes[i];
@@ -39,9 +38,8 @@ static void every_row_is_complete(void **state)
 	}
 }
 
-static void no_row_stands_twice(void **state)
+static void no_row_stands_twice(void **)
 {
-	(void)state;
 	for (size_t i = 0; i < shk_n_routes; i++) {
 		for (size_t j = 0; j < i; j++)
 			assert_false(strcmp(shk_routes[i].method, shk_routes[j].method) == 0 &&
@@ -49,12 +47,11 @@ static void no_row_stands_twice(void **state)
 	}
 }
 
-static void paths_find_their_row(void **state)
+static void paths_find_their_row(void **)
 {
 	struct shk_found found;
 	struct shk_arena arena;
 
-	(void)state;
 	shk_arena_init(&arena, 0);
 	assert_int_equal(
 	    find(SHK_LISTENER_EXTENDER, "POST", "/scheduler/v1/filter", &arena, &found),
@@ -77,12 +74,11 @@ static void paths_find_their_row(void **state)
 	shk_arena_fini(&arena);
 }
 
-static void actions_are_no_names(void **state)
+static void actions_are_no_names(void **)
 {
 	struct shk_found found;
 	struct shk_arena arena;
 
-	(void)state;
 	shk_arena_init(&arena, 0);
 	assert_int_equal(
 	    find(SHK_LISTENER_ADMIN, "POST", API "/nodes/gpu-1:cordon-gpu", &arena, &found),
@@ -106,12 +102,11 @@ static void actions_are_no_names(void **state)
 	shk_arena_fini(&arena);
 }
 
-static void other_methods_are_told(void **state)
+static void other_methods_are_told(void **)
 {
 	struct shk_found found;
 	struct shk_arena arena;
 
-	(void)state;
 	shk_arena_init(&arena, 0);
 	assert_int_equal(find(SHK_LISTENER_ADMIN, "PUT", API "/tenants", &arena, &found),
 			 SHK_ROUTED_NO_METHOD);
@@ -126,7 +121,7 @@ static void other_methods_are_told(void **state)
 	shk_arena_fini(&arena);
 }
 
-static void other_paths_lead_nowhere(void **state)
+static void other_paths_lead_nowhere(void **)
 {
 	static const char *const paths[] = {"/",
 					    "/livez/",
@@ -142,7 +137,6 @@ static void other_paths_lead_nowhere(void **state)
 	struct shk_found found;
 	struct shk_arena arena;
 
-	(void)state;
 	shk_arena_init(&arena, 0);
 	for (size_t i = 0; i < sizeof paths / sizeof paths[0]; i++)
 		assert_int_equal(find(SHK_LISTENER_ADMIN, "GET", paths[i], &arena, &found),
@@ -154,13 +148,12 @@ static void other_paths_lead_nowhere(void **state)
 	shk_arena_fini(&arena);
 }
 
-static void parameters_are_known_by_whole_words(void **state)
+static void parameters_are_known_by_whole_words(void **)
 {
 	const struct shk_route some = {.query = "limit|continue"};
 	const struct shk_route all = {.query = "*"};
 	const struct shk_route none = {0};
 
-	(void)state;
 	assert_true(shk_route_knows(&some, "limit"));
 	assert_true(shk_route_knows(&some, "continue"));
 	assert_false(shk_route_knows(&some, "limi"));

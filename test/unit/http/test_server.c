@@ -99,11 +99,10 @@ static int bind_once(int fd)
 	return listen_to(fd, text, sizeof text) == 200 && strstr(text, "{\"Error\":\"\"}");
 }
 
-static void answers_may_come_at_any_time(void **state)
+static void answers_may_come_at_any_time(void **)
 {
 	static const enum stub_pace paces[] = {STUB_AT_ONCE, STUB_RACING, STUB_LATE};
 
-	(void)state;
 	for (size_t i = 0; i < 3; i++) {
 		struct shk_edge *edge = start(paces[i], 20);
 		int fd = connect_to(shk_edge_extender_url(edge));
@@ -133,12 +132,11 @@ static void *bind_often(void *context)
 	return NULL;
 }
 
-static void many_bind_at_once(void **state)
+static void many_bind_at_once(void **)
 {
 	struct shk_edge *edge = start(STUB_RACING, 0);
 	struct client clients[32] = {0};
 
-	(void)state;
 	for (size_t i = 0; i < 32; i++) {
 		clients[i].url = shk_edge_extender_url(edge);
 		assert_int_equal(pthread_create(&clients[i].thread, NULL, bind_often, &clients[i]),
@@ -151,11 +149,10 @@ static void many_bind_at_once(void **state)
 	stop(edge, 1000);
 }
 
-static void clients_may_go_while_they_wait(void **state)
+static void clients_may_go_while_they_wait(void **)
 {
 	struct shk_edge *edge = start(STUB_LATE, 50);
 
-	(void)state;
 	for (int i = 0; i < 20; i++) {
 		int fd = connect_to(shk_edge_extender_url(edge));
 
@@ -170,14 +167,13 @@ static void clients_may_go_while_they_wait(void **state)
 	stop(edge, 1000);
 }
 
-static void waiting_does_not_hold_up_others(void **state)
+static void waiting_does_not_hold_up_others(void **)
 {
 	struct shk_edge *edge = start(STUB_NEVER, 0);
 	char text[2048];
 	int waiting[8];
 	int other = connect_to(shk_edge_extender_url(edge));
 
-	(void)state;
 	for (int i = 0; i < 8; i++) {
 		waiting[i] = connect_to(shk_edge_extender_url(edge));
 		ask(waiting[i], "POST", "/scheduler/v1/bind", BIND);
@@ -196,7 +192,7 @@ static void waiting_does_not_hold_up_others(void **state)
 }
 
 /* The state thread may be stuck: whoever waits is told, and its answer finds nobody later. */
-static void a_stop_wakes_who_waits(void **state)
+static void a_stop_wakes_who_waits(void **)
 {
 	const struct timespec moment = {.tv_nsec = 1000000};
 	struct shk_edge *edge = start(STUB_NEVER, 0);
@@ -204,7 +200,6 @@ static void a_stop_wakes_who_waits(void **state)
 	char text[2048];
 	int fds[16];
 
-	(void)state;
 	for (int i = 0; i < 16; i++) {
 		bool is_bind = i % 2 == 0;
 
@@ -229,14 +224,13 @@ static void a_stop_wakes_who_waits(void **state)
 	stub_stop();
 }
 
-static void a_taken_port_is_an_error(void **state)
+static void a_taken_port_is_an_error(void **)
 {
 	struct shk_edge *edge = start(STUB_AT_ONCE, 0);
 	struct shk_edge *other = NULL;
 	struct shk_error err;
 	struct shk_config config = {.listen = "127.0.0.1:0", .max_body = 1 << 20};
 
-	(void)state;
 	config.admin_listen = strstr(shk_edge_admin_url(edge), "127");
 	assert_int_equal(shk_edge_start(&config, stub_service(), &other, &err), SHK_E_IO);
 	assert_non_null(strstr(err.text, config.admin_listen));
@@ -246,7 +240,7 @@ static void a_taken_port_is_an_error(void **state)
 	stop(edge, 1000);
 }
 
-static void ipv6_is_served(void **state)
+static void ipv6_is_served(void **)
 {
 	struct shk_config config = {
 	    .listen = "[::1]:0", .admin_listen = "127.0.0.1:0", .max_body = 1 << 20};
@@ -256,7 +250,6 @@ static void ipv6_is_served(void **state)
 	const char *url;
 	int fd;
 
-	(void)state;
 	stub_start(STUB_RACING, 0);
 	if (shk_edge_start(&config, stub_service(), &edge, &err) != SHK_OK) {
 		stub_stop();
@@ -272,7 +265,7 @@ static void ipv6_is_served(void **state)
 	stop(edge, 1000);
 }
 
-static void the_gone_are_cut(void **state)
+static void the_gone_are_cut(void **)
 {
 	int64_t now_ms = shk_clock_boot_ms();
 	struct shk_conns conns;
@@ -280,7 +273,6 @@ static void the_gone_are_cut(void **state)
 	int pair[2];
 	char byte;
 
-	(void)state;
 	assert_int_equal(socketpair(AF_UNIX, SOCK_STREAM, 0, pair), 0);
 	shk_conns_init(&conns, 8, 0);
 	conn = shk_conns_add(&conns, pair[0], "here", SHK_CONN_HEAD);
@@ -306,7 +298,7 @@ static void the_gone_are_cut(void **state)
 	(void)close(pair[1]);
 }
 
-static void the_late_are_cut(void **state)
+static void the_late_are_cut(void **)
 {
 	struct shk_conns conns;
 	struct shk_conn *conn;
@@ -314,7 +306,6 @@ static void the_late_are_cut(void **state)
 	int pair[2];
 	char byte;
 
-	(void)state;
 	assert_int_equal(socketpair(AF_UNIX, SOCK_STREAM, 0, pair), 0);
 	shk_conns_init(&conns, 8, 0);
 	conn = shk_conns_add(&conns, pair[0], "here", SHK_CONN_HEAD);
@@ -377,11 +368,10 @@ static void close_crowd(struct crowd *crowd)
 	(void)close(crowd->pair[1]);
 }
 
-static void strangers_make_room_oldest_first(void **state)
+static void strangers_make_room_oldest_first(void **)
 {
 	struct crowd crowd;
 
-	(void)state;
 	open_crowd(&crowd, 4);
 	come(&crowd, "a", 4);
 	shk_conn_welcome(crowd.all[0]);
@@ -394,11 +384,10 @@ static void strangers_make_room_oldest_first(void **state)
 	close_crowd(&crowd);
 }
 
-static void the_idle_make_room_longest_first(void **state)
+static void the_idle_make_room_longest_first(void **)
 {
 	struct crowd crowd;
 
-	(void)state;
 	open_crowd(&crowd, 8);
 	for (size_t i = 0; i < 9; i++) {
 		come(&crowd, i < 4 ? "a" : i < 6 ? "b" : "c", 1);
@@ -415,11 +404,10 @@ static void the_idle_make_room_longest_first(void **state)
 	close_crowd(&crowd);
 }
 
-static void an_address_has_its_share_of_strangers(void **state)
+static void an_address_has_its_share_of_strangers(void **)
 {
 	struct crowd crowd;
 
-	(void)state;
 	open_crowd(&crowd, 1000);
 	come(&crowd, "a", 70);
 	come(&crowd, "b", 10);
@@ -433,11 +421,10 @@ static void an_address_has_its_share_of_strangers(void **state)
 }
 
 /* Those who read events don't count. */
-static void an_address_has_its_share_of_places(void **state)
+static void an_address_has_its_share_of_places(void **)
 {
 	struct crowd crowd;
 
-	(void)state;
 	open_crowd(&crowd, 100);
 	come(&crowd, "a", 10);
 	come(&crowd, "b", 2);
@@ -453,11 +440,10 @@ static void an_address_has_its_share_of_places(void **state)
 	close_crowd(&crowd);
 }
 
-static void who_waits_for_us_is_not_late(void **state)
+static void who_waits_for_us_is_not_late(void **)
 {
 	struct crowd crowd;
 
-	(void)state;
 	open_crowd(&crowd, 4);
 	come(&crowd, "a", 1);
 	assert_int_equal(send(crowd.pair[1], "x", 1, 0), 1);
@@ -466,11 +452,10 @@ static void who_waits_for_us_is_not_late(void **state)
 	close_crowd(&crowd);
 }
 
-static void unread_handshakes_do_not_count_against_an_address(void **state)
+static void unread_handshakes_do_not_count_against_an_address(void **)
 {
 	struct crowd crowd;
 
-	(void)state;
 	open_crowd(&crowd, 1000);
 	come(&crowd, "a", 70);
 	assert_int_equal(send(crowd.pair[1], "x", 1, 0), 1);
@@ -479,11 +464,10 @@ static void unread_handshakes_do_not_count_against_an_address(void **state)
 	close_crowd(&crowd);
 }
 
-static void a_connected_client_has_ten_seconds_for_more_handshakes(void **state)
+static void a_connected_client_has_ten_seconds_for_more_handshakes(void **)
 {
 	struct crowd crowd;
 
-	(void)state;
 	open_crowd(&crowd, 1000);
 	come(&crowd, "a", 1);
 	shk_conn_welcome(crowd.all[0]);

@@ -28,7 +28,7 @@ static bool is_there(struct shk_sessions *sessions, const char *name, int64_t no
 	return is_found;
 }
 
-static void what_was_shown_is_kept(void **state)
+static void what_was_shown_is_kept(void **)
 {
 	const char *const groups[] = {"a", "b"};
 	const struct shk_login token = token_of("ann");
@@ -42,7 +42,6 @@ static void what_was_shown_is_kept(void **state)
 	struct shk_arena arena = {0};
 	struct shk_login login;
 
-	(void)state;
 	shk_sessions_add(sessions, &token, FAR, 0, names[0]);
 	shk_sessions_add(sessions, &certificate, FAR, 0, names[1]);
 	assert_string_not_equal(names[0], names[1]);
@@ -59,13 +58,12 @@ static void what_was_shown_is_kept(void **state)
 	shk_sessions_free(sessions);
 }
 
-static void whatever_ends_first_is_the_end(void **state)
+static void whatever_ends_first_is_the_end(void **)
 {
 	struct shk_sessions *sessions = shk_sessions_new();
 	struct shk_login login = token_of("ann");
 	char names[2][SHK_SESSION_NAME_SIZE];
 
-	(void)state;
 	shk_sessions_add(sessions, &login, 100, 0, names[0]);
 	login.until_ms = 50;
 	shk_sessions_add(sessions, &login, 100, 0, names[1]);
@@ -77,13 +75,12 @@ static void whatever_ends_first_is_the_end(void **state)
 	shk_sessions_free(sessions);
 }
 
-static void what_was_ended_ends_once(void **state)
+static void what_was_ended_ends_once(void **)
 {
 	struct shk_sessions *sessions = shk_sessions_new();
 	const struct shk_login login = token_of("ann");
 	char name[SHK_SESSION_NAME_SIZE];
 
-	(void)state;
 	shk_sessions_add(sessions, &login, FAR, 0, name);
 	assert_true(shk_sessions_end(sessions, name, 1));
 	assert_false(shk_sessions_end(sessions, name, 1));
@@ -91,7 +88,7 @@ static void what_was_ended_ends_once(void **state)
 	shk_sessions_free(sessions);
 }
 
-static void one_person_pushes_out_himself(void **state)
+static void one_person_pushes_out_himself(void **)
 {
 	struct shk_sessions *sessions = shk_sessions_new();
 	const struct shk_login ann = token_of("ann");
@@ -99,7 +96,6 @@ static void one_person_pushes_out_himself(void **state)
 	char names[17][SHK_SESSION_NAME_SIZE];
 	char other[SHK_SESSION_NAME_SIZE];
 
-	(void)state;
 	shk_sessions_add(sessions, &ben, FAR, 0, other);
 	for (int i = 0; i < 17; i++)
 		shk_sessions_add(sessions, &ann, FAR, 0, names[i]);
@@ -111,7 +107,7 @@ static void one_person_pushes_out_himself(void **state)
 }
 
 /* Whoever may make one in a namespace makes any number. */
-static void service_accounts_push_out_their_own(void **state)
+static void service_accounts_push_out_their_own(void **)
 {
 	struct shk_sessions *sessions = shk_sessions_new();
 	const struct shk_login ann = token_of("ann");
@@ -119,7 +115,6 @@ static void service_accounts_push_out_their_own(void **state)
 	char names[2][SHK_SESSION_NAME_SIZE];
 	char first[SHK_SESSION_NAME_SIZE] = "";
 
-	(void)state;
 	shk_sessions_add(sessions, &ann, FAR, 0, names[0]);
 	shk_sessions_add(sessions, &other, FAR, 0, names[1]);
 	for (int i = 0; i < 2000; i++) {
@@ -140,13 +135,12 @@ static void service_accounts_push_out_their_own(void **state)
 	shk_sessions_free(sessions);
 }
 
-static void the_oldest_of_a_thousand_goes(void **state)
+static void the_oldest_of_a_thousand_goes(void **)
 {
 	struct shk_sessions *sessions = shk_sessions_new();
 	static char names[1001][SHK_SESSION_NAME_SIZE];
 	char user[24];
 
-	(void)state;
 	for (int i = 0; i < 1001; i++) {
 		(void)snprintf(user, sizeof user, "user-%d", i);
 

@@ -29,29 +29,26 @@ static void write_file(const char *text)
 	assert_int_equal(fclose(file), 0);
 }
 
-static int make_file(void **state)
+static int make_file(void **)
 {
 	int fd = mkstemp(path);
 
-	(void)state;
 	shk_log_setup(SHK_LOG_ERROR, true);
 	return fd < 0 ? -1 : close(fd);
 }
 
-static int remove_file(void **state)
+static int remove_file(void **)
 {
-	(void)state;
 	return unlink(path);
 }
 
-static void tokens_name_their_owners(void **state)
+static void tokens_name_their_owners(void **)
 {
 	struct shk_tokens *tokens;
 	struct shk_person person;
 	struct shk_arena arena;
 	struct shk_error err;
 
-	(void)state;
 	shk_arena_init(&arena, 0);
 	write_file("# people\n\n" ALPHA ",ann,\"vision, vision-leads\"\r\n" BETA ",ben");
 	assert_int_equal(shk_tokens_open(path, &tokens, &err), SHK_OK);
@@ -69,14 +66,13 @@ static void tokens_name_their_owners(void **state)
 	shk_arena_fini(&arena);
 }
 
-static void a_bad_file_leaves_the_old_one_in_force(void **state)
+static void a_bad_file_leaves_the_old_one_in_force(void **)
 {
 	struct shk_tokens *tokens;
 	struct shk_person person;
 	struct shk_arena arena;
 	struct shk_error err;
 
-	(void)state;
 	shk_arena_init(&arena, 0);
 	write_file(ALPHA ",ann\n");
 	assert_int_equal(shk_tokens_open(path, &tokens, &err), SHK_OK);
@@ -91,7 +87,7 @@ static void a_bad_file_leaves_the_old_one_in_force(void **state)
 	shk_arena_fini(&arena);
 }
 
-static void faults_name_their_line(void **state)
+static void faults_name_their_line(void **)
 {
 	static const struct {
 		const char *text;
@@ -108,7 +104,6 @@ static void faults_name_their_line(void **state)
 	struct shk_tokens *tokens;
 	struct shk_error err;
 
-	(void)state;
 	for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
 		write_file(rows[i].text);
 		assert_int_equal(shk_tokens_open(path, &tokens, &err), SHK_E_CONFIG);

@@ -62,11 +62,10 @@ void fixture_reset(void)
 
 /* --- sink ------------------------------------------------------------------------------------ */
 
-static bool take_facts(void *context, struct shk_facts *facts)
+static bool take_facts(void *, struct shk_facts *facts)
 {
 	bool accepts;
 
-	(void)context;
 	lock();
 	accepts = fixture.accepts;
 	fixture.n_offers++;
@@ -78,11 +77,10 @@ static bool take_facts(void *context, struct shk_facts *facts)
 	return accepts;
 }
 
-static void take_reply(void *context, const struct shk_kube_reply *reply)
+static void take_reply(void *, const struct shk_kube_reply *reply)
 {
 	struct fixture_reply *mine;
 
-	(void)context;
 	lock();
 	if (fixture.n_replies == MOST_REPLIES)
 		abort();
@@ -169,9 +167,8 @@ struct fixture_stream fixture_stream(enum shk_kube_kind kind)
 	return seen;
 }
 
-struct reflector *reflector_new(enum shk_kube_kind kind, uint64_t seed, int64_t now_ms)
+struct reflector *reflector_new(enum shk_kube_kind kind, uint64_t, int64_t now_ms)
 {
-	(void)seed;
 	lock();
 	fixture.reflectors[kind].kind = kind;
 	fixture.reflectors[kind].last_ms = now_ms;
@@ -179,15 +176,12 @@ struct reflector *reflector_new(enum shk_kube_kind kind, uint64_t seed, int64_t 
 	return &fixture.reflectors[kind];
 }
 
-void reflector_free(struct reflector *reflector)
+void reflector_free(struct reflector *)
 {
-	(void)reflector;
 }
 
-bool reflector_limit_age(struct reflector *reflector, int64_t age_ms)
+bool reflector_limit_age(struct reflector *, int64_t)
 {
-	(void)reflector;
-	(void)age_ms;
 	return false;
 }
 
@@ -199,10 +193,8 @@ void reflector_list_again(struct reflector *reflector)
 	unlock();
 }
 
-void reflector_hurry(struct reflector *reflector, int64_t now_ms)
+void reflector_hurry(struct reflector *, int64_t)
 {
-	(void)reflector;
-	(void)now_ms;
 }
 
 bool reflector_due(struct reflector *reflector, int64_t now_ms, const char **ret_path,
@@ -251,9 +243,8 @@ enum shk_status reflector_feed(struct reflector *reflector, struct shk_sv bytes,
 }
 
 void reflector_ended(struct reflector *reflector, const char *failure, int64_t now_ms,
-		     struct shk_facts *facts)
+		     struct shk_facts *)
 {
-	(void)facts;
 	lock();
 	reflector->is_busy = false;
 	reflector->last_ms = now_ms;

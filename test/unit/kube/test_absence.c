@@ -19,11 +19,10 @@ static unsigned ask_until(struct absence *absence, int status, int64_t from_ms, 
 	return asked;
 }
 
-static void test_one_asks_for_all_and_not_often(void **state)
+static void test_one_asks_for_all_and_not_often(void **)
 {
 	struct absence absence = {.since_ms = 0};
 
-	(void)state;
 	absence_hear(&absence, DOWN, true, 1000);
 	assert_in_range(ask_until(&absence, DOWN, 1000, 6000), 5, 15);
 	assert_in_range(ask_until(&absence, 503, 6000, 66000), 28, 31);
@@ -36,11 +35,10 @@ static void test_one_asks_for_all_and_not_often(void **state)
 }
 
 /* One that hears nothing holds up the next for a while only. */
-static void test_patience_ends(void **state)
+static void test_patience_ends(void **)
 {
 	struct absence absence = {.since_ms = 0};
 
-	(void)state;
 	absence_hear(&absence, DOWN, true, 1000);
 	absence_ask(&absence, 2000);
 	assert_int_equal(absence_next_ms(&absence), 3000);
@@ -48,11 +46,10 @@ static void test_patience_ends(void **state)
 	assert_int_equal(absence_next_ms(&absence), 9000);
 }
 
-static void test_one_failure_among_many_is_no_absence(void **state)
+static void test_one_failure_among_many_is_no_absence(void **)
 {
 	struct absence absence = {.since_ms = 0};
 
-	(void)state;
 	absence_hear(&absence, DOWN, false, 1000);
 	absence_hear(&absence, 500, false, 1000);
 	assert_true(absence_next_ms(&absence) < 0);

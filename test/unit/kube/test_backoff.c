@@ -24,11 +24,10 @@ static int64_t largest_after(unsigned failures)
 	return largest;
 }
 
-static void test_bounds_double_up_to_30_s(void **state)
+static void test_bounds_double_up_to_30_s(void **)
 {
 	static const int64_t bounds[] = {800, 1600, 3200, 6400, 12800, 25600, 30000, 30000};
 
-	(void)state;
 	for (unsigned i = 0; i < sizeof bounds / sizeof bounds[0]; i++) {
 		int64_t largest = largest_after(i + 1);
 
@@ -38,9 +37,8 @@ static void test_bounds_double_up_to_30_s(void **state)
 	assert_true(largest_after(100) <= 30000);
 }
 
-static void test_two_minutes_of_health_forget(void **state)
+static void test_two_minutes_of_health_forget(void **)
 {
-	(void)state;
 	for (uint64_t seed = 0; seed < 500; seed++) {
 		struct backoff backoff = {.random = seed};
 
@@ -53,12 +51,11 @@ static void test_two_minutes_of_health_forget(void **state)
 	}
 }
 
-static void test_random_reaches_both_ends(void **state)
+static void test_random_reaches_both_ends(void **)
 {
 	struct backoff backoff = {0};
 	unsigned seen[3] = {0};
 
-	(void)state;
 	for (int i = 0; i < 1000; i++) {
 		int64_t value = backoff_random(&backoff, 5, 7);
 
@@ -69,12 +66,11 @@ static void test_random_reaches_both_ends(void **state)
 		assert_true(seen[i] > 250);
 }
 
-static void test_a_seed_gives_one_sequence(void **state)
+static void test_a_seed_gives_one_sequence(void **)
 {
 	struct backoff one = {.random = 42};
 	struct backoff two = {.random = 42};
 
-	(void)state;
 	for (int i = 0; i < 100; i++)
 		assert_int_equal(backoff_random(&one, 0, 1 << 30),
 				 backoff_random(&two, 0, 1 << 30));

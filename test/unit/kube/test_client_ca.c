@@ -29,11 +29,10 @@ static enum shk_status ask(const char *answer, struct shk_buf *pem)
 	return status;
 }
 
-static void test_what_the_cluster_publishes(void **state)
+static void test_what_the_cluster_publishes(void **)
 {
 	struct shk_buf pem = {0};
 
-	(void)state;
 	assert_int_equal(
 	    ask(HEAD("200 OK", "92") "{\"data\":{\"client-ca-file\":\"" QUOTE "\"}}", &pem),
 	    SHK_OK);
@@ -41,7 +40,7 @@ static void test_what_the_cluster_publishes(void **state)
 	shk_buf_fini(&pem);
 }
 
-static void test_what_is_none(void **state)
+static void test_what_is_none(void **)
 {
 	static const struct {
 		const char *answer;
@@ -58,7 +57,6 @@ static void test_what_is_none(void **state)
 	};
 	struct shk_buf pem = {0};
 
-	(void)state;
 	for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
 		assert_int_equal(ask(cases[i].answer, &pem), cases[i].status);
 		assert_int_equal(pem.len, 0);

@@ -238,9 +238,8 @@ static void check_run(unsigned seed)
 	reflector_free(run.reflector);
 }
 
-static void test_converges(void **state)
+static void test_converges(void **)
 {
-	(void)state;
 	for (unsigned seed = 1; seed <= 1000; seed++)
 		check_run(seed);
 }

@@ -79,13 +79,12 @@ static void check_content(const char *path, const char *expected)
 	assert_string_equal(text, expected);
 }
 
-static void test_changed_files_are_adopted(void **state)
+static void test_changed_files_are_adopted(void **)
 {
 	struct files files;
 	struct credentials *credentials;
 	char before[64];
 
-	(void)state;
 	make_files(&files);
 	credentials = open_all(&files);
 	check_content(credentials_ca(credentials), CERT_A);
@@ -106,12 +105,11 @@ static void test_changed_files_are_adopted(void **state)
 	remove_files(&files);
 }
 
-static void test_damaged_files_change_nothing(void **state)
+static void test_damaged_files_change_nothing(void **)
 {
 	struct files files;
 	struct credentials *credentials;
 
-	(void)state;
 	make_files(&files);
 	credentials = open_all(&files);
 	put_file(files.ca, TORN);
@@ -139,12 +137,11 @@ static void test_damaged_files_change_nothing(void **state)
 	remove_files(&files);
 }
 
-static void test_token_is_read_again(void **state)
+static void test_token_is_read_again(void **)
 {
 	struct files files;
 	struct credentials *credentials;
 
-	(void)state;
 	make_files(&files);
 	credentials = open_all(&files);
 	put_file(files.token, "second");
@@ -164,13 +161,12 @@ static void test_token_is_read_again(void **state)
 	remove_files(&files);
 }
 
-static void test_what_cannot_be_read_stops_the_start(void **state)
+static void test_what_cannot_be_read_stops_the_start(void **)
 {
 	struct files files;
 	struct credentials *credentials;
 	struct shk_error err;
 
-	(void)state;
 	make_files(&files);
 	put_file(files.token, " \n");
 	assert_int_equal(credentials_open(&files.config, 0, &credentials, &err), SHK_E_CONFIG);
@@ -183,7 +179,7 @@ static void test_what_cannot_be_read_stops_the_start(void **state)
 	remove_files(&files);
 }
 
-static void test_data_needs_no_files(void **state)
+static void test_data_needs_no_files(void **)
 {
 	const struct shk_kube_config config = {
 	    .ca_data = CERT_A, .cert_data = CERT_A, .key_data = KEY_A, .token = "t"};
@@ -192,7 +188,6 @@ static void test_data_needs_no_files(void **state)
 	struct credentials *credentials;
 	struct shk_error err;
 
-	(void)state;
 	assert_int_equal(credentials_open(&config, 0, &credentials, &err), SHK_OK);
 	check_content(credentials_key(credentials), KEY_A);
 	assert_string_equal(credentials_token(credentials), "t");
@@ -207,7 +202,7 @@ static void test_data_needs_no_files(void **state)
 	credentials_close(credentials);
 }
 
-static void test_pem(void **state)
+static void test_pem(void **)
 {
 	static const struct {
 		enum pem_kind kind;
@@ -234,13 +229,12 @@ static void test_pem(void **state)
 	};
 	struct shk_error err;
 
-	(void)state;
 	for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++)
 		assert_int_equal(pem_check(cases[i].kind, shk_sv(cases[i].text), "f", &err),
 				 cases[i].status);
 }
 
-static void test_base64(void **state)
+static void test_base64(void **)
 {
 	static const struct {
 		const char *text;
@@ -254,7 +248,6 @@ static void test_base64(void **state)
 	    {"Zm9-", NULL},     {"====", NULL},       {"A===", NULL},
 	};
 
-	(void)state;
 	for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
 		struct shk_buf out = {0};
 		bool decoded;

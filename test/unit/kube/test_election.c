@@ -43,11 +43,10 @@ static struct pair a_leads(void)
 	return p;
 }
 
-static void a_lease_expires_by_its_own_duration_after_it_was_seen(void **state)
+static void a_lease_expires_by_its_own_duration_after_it_was_seen(void **)
 {
 	struct pair p = a_leads();
 
-	(void)state;
 	p.b.duration_ms = 3000;
 	assert_int_equal(p.lease.transitions, 0);
 	assert_false(try_at(&p.b, &p.lease, true, 100000));
@@ -56,11 +55,10 @@ static void a_lease_expires_by_its_own_duration_after_it_was_seen(void **state)
 	assert_int_equal(p.lease.transitions, 1);
 }
 
-static void only_a_renewal_in_time_continues_the_term(void **state)
+static void only_a_renewal_in_time_continues_the_term(void **)
 {
 	struct pair p = a_leads();
 
-	(void)state;
 	assert_true(try_at(&p.a, &p.lease, true, 9999));
 	assert_int_equal(p.a.term, 1);
 	assert_true(try_at(&p.a, &p.lease, true, 19999));
@@ -68,12 +66,11 @@ static void only_a_renewal_in_time_continues_the_term(void **state)
 	assert_int_equal(p.lease.transitions, 0);
 }
 
-static void only_the_holder_releases(void **state)
+static void only_the_holder_releases(void **)
 {
 	struct pair p = a_leads();
 	struct shk_lease unused;
 
-	(void)state;
 	assert_false(try_at(&p.b, &p.lease, true, 1));
 	assert_false(shk_election_release(&p.b, &unused));
 	assert_true(shk_election_release(&p.a, &p.lease));
@@ -81,11 +78,10 @@ static void only_the_holder_releases(void **state)
 	assert_int_equal(p.lease.transitions, 1);
 }
 
-static void a_deleted_lease_stays_with_its_holder(void **state)
+static void a_deleted_lease_stays_with_its_holder(void **)
 {
 	struct pair p = a_leads();
 
-	(void)state;
 	assert_false(try_at(&p.b, &p.lease, true, 0));
 	assert_false(try_at(&p.b, NULL, true, 1000));
 	assert_true(try_at(&p.a, NULL, true, 2000));
@@ -93,11 +89,10 @@ static void a_deleted_lease_stays_with_its_holder(void **state)
 	assert_true(try_at(&p.b, NULL, true, 16000));
 }
 
-static void a_degraded_holder_yields_only_to_a_healthy_candidate(void **state)
+static void a_degraded_holder_yields_only_to_a_healthy_candidate(void **)
 {
 	struct pair p = a_leads();
 
-	(void)state;
 	assert_true(try_at(&p.a, &p.lease, false, 7000));
 	assert_int_equal(p.a.term, 0);
 	assert_false(try_at(&p.b, &p.lease, false, 7000));
@@ -185,12 +180,11 @@ static int simulate(struct simulation *sim, int64_t until_ms)
 	return n_writers;
 }
 
-static void terms_never_overlap_and_a_healthy_replica_wins(void **state)
+static void terms_never_overlap_and_a_healthy_replica_wins(void **)
 {
 	static const char *const names[REPLICAS] = {"a", "b", "c"};
 	int64_t transitions = 0;
 
-	(void)state;
 	for (uint64_t seed = 0; seed < 200; seed++) {
 		struct simulation sim = {.dice.random = seed, .has_faults = true};
 

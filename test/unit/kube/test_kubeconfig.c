@@ -21,7 +21,7 @@ static enum shk_status read_text(const char *text, const struct shk_kube_source 
 	return kubeconfig_read(shk_sv(text), "/etc/k/config", source, config, err);
 }
 
-static void test_reads_what_kubectl_writes(void **state)
+static void test_reads_what_kubectl_writes(void **)
 {
 	static const char text[] =
 	    HEAD "clusters:\n- name: c\n  cluster:\n    server: https://10.0.0.1:6443/prefix/\n"
@@ -34,7 +34,6 @@ static void test_reads_what_kubectl_writes(void **state)
 	struct shk_kube_config config;
 	struct shk_error err;
 
-	(void)state;
 	assert_int_equal(read_text(text, &source, &config, &err), SHK_OK);
 	assert_string_equal(config.server, "https://10.0.0.1:6443/prefix");
 	assert_string_equal(config.ca_data, "PEM");
@@ -50,7 +49,7 @@ static void test_reads_what_kubectl_writes(void **state)
 	shk_kube_config_fini(&config);
 }
 
-static void test_accepts_what_client_go_accepts(void **state)
+static void test_accepts_what_client_go_accepts(void **)
 {
 	static const char text[] = HEAD
 	    "clusters: [{name: c, cluster: {server: 'https://api', tls-server-name: API.Example, "
@@ -61,7 +60,6 @@ static void test_accepts_what_client_go_accepts(void **state)
 	struct shk_kube_config config;
 	struct shk_error err;
 
-	(void)state;
 	assert_int_equal(read_text(text, &source, &config, &err), SHK_OK);
 	assert_string_equal(config.tls_server_name, "api.example");
 	assert_string_equal(config.proxy, "socks5h://p:1080");
@@ -70,13 +68,12 @@ static void test_accepts_what_client_go_accepts(void **state)
 	shk_kube_config_fini(&config);
 }
 
-static void test_contexts(void **state)
+static void test_contexts(void **)
 {
 	struct shk_kube_source source = {.kubeconfig = "x", .context = "nobody"};
 	struct shk_kube_config config;
 	struct shk_error err;
 
-	(void)state;
 	assert_int_equal(read_text(HEAD CLUSTER USER, &source, &config, &err), SHK_OK);
 	assert_null(config.token);
 	shk_kube_config_fini(&config);
@@ -103,7 +100,7 @@ static void check_refused(const char *context, const char *text, enum shk_status
 	shk_kube_config_fini(&config);
 }
 
-static void test_refuses_users(void **state)
+static void test_refuses_users(void **)
 {
 	static const struct {
 		const char *user;
@@ -124,7 +121,6 @@ static void test_refuses_users(void **state)
 	    {"client-key-data: AAAA", "base64"},
 	};
 
-	(void)state;
 	for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
 		char text[1024];
 
@@ -136,7 +132,7 @@ static void test_refuses_users(void **state)
 
 #define PLUGIN "apiVersion: client.authentication.k8s.io/v1beta1, command: "
 
-static void test_plugin(void **state)
+static void test_plugin(void **)
 {
 	static const char text[] =
 	    HEAD CLUSTER "users: [{name: u, user: {exec: {" PLUGIN "bin/login, args: [get, 'a b'], "
@@ -145,7 +141,6 @@ static void test_plugin(void **state)
 	struct shk_kube_config config;
 	struct shk_error err;
 
-	(void)state;
 	assert_int_equal(read_text(text, &source, &config, &err), SHK_OK);
 	assert_string_equal(config.plugin.argv[0], "/etc/k/bin/login");
 	assert_string_equal(config.plugin.argv[2], "a b");
@@ -157,7 +152,7 @@ static void test_plugin(void **state)
 	shk_kube_config_fini(&config);
 }
 
-static void test_refuses_plugins(void **state)
+static void test_refuses_plugins(void **)
 {
 	static const char *const plugins[] = {
 	    "command: login",
@@ -171,7 +166,6 @@ static void test_refuses_plugins(void **state)
 	};
 	const struct shk_kube_source source = {.kubeconfig = "x", .runs_plugins = true};
 
-	(void)state;
 	for (size_t i = 0; i < sizeof plugins / sizeof plugins[0]; i++) {
 		struct shk_kube_config config;
 		struct shk_error err;
@@ -197,7 +191,7 @@ static enum shk_status answer(const char *printed, struct shk_kube_config *confi
 	return status;
 }
 
-static void test_what_a_plugin_prints(void **state)
+static void test_what_a_plugin_prints(void **)
 {
 	static const char *const useless[] = {
 	    "sesame",
@@ -208,7 +202,6 @@ static void test_what_a_plugin_prints(void **state)
 	};
 	struct shk_kube_config config;
 
-	(void)state;
 	assert_int_equal(answer("{\"status\":{\"token\":\"sesame\"}}", &config), SHK_OK);
 	assert_string_equal(config.token, "sesame");
 	assert_string_equal(config.cert_file, "old.crt");
@@ -228,20 +221,19 @@ static void test_what_a_plugin_prints(void **state)
 	}
 }
 
-static void test_without_user(void **state)
+static void test_without_user(void **)
 {
 	const struct shk_kube_source source = {
 	    .kubeconfig = "/etc/k/config", .text = HEAD CLUSTER, .without_user = true};
 	struct shk_kube_config config;
 	struct shk_error err;
 
-	(void)state;
 	assert_int_equal(shk_kube_config_load(&source, &config, &err), SHK_OK);
 	assert_string_equal(config.server, "https://api:6443");
 	shk_kube_config_fini(&config);
 }
 
-static void test_refuses_clusters(void **state)
+static void test_refuses_clusters(void **)
 {
 	static const struct {
 		const char *cluster;
@@ -263,7 +255,6 @@ static void test_refuses_clusters(void **state)
 	    {"server: 'https://api', proxy-url: 'ftp://p'", "proxy-url"},
 	};
 
-	(void)state;
 	for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
 		char text[1024];
 
@@ -274,9 +265,8 @@ static void test_refuses_clusters(void **state)
 	}
 }
 
-static void test_refuses_files(void **state)
+static void test_refuses_files(void **)
 {
-	(void)state;
 	check_refused(NULL, "", SHK_E_INPUT, "isn't a kubeconfig");
 	check_refused(NULL, "[]", SHK_E_INPUT, "isn't a kubeconfig");
 	check_refused(NULL, "a: 1\n---\nb: 2\n", SHK_E_INPUT, "isn't a kubeconfig");
@@ -289,7 +279,7 @@ static void test_refuses_files(void **state)
 	check_refused(NULL, HEAD USER "clusters: [{name: c}]\n", SHK_E_CONFIG, "is empty");
 }
 
-static void test_accepts_for_development(void **state)
+static void test_accepts_for_development(void **)
 {
 	static const char text[] = HEAD USER "clusters: [{name: c, cluster: {server: 'http://api', "
 					     "insecure-skip-tls-verify: true}}]\n";
@@ -297,33 +287,30 @@ static void test_accepts_for_development(void **state)
 	struct shk_kube_config config;
 	struct shk_error err;
 
-	(void)state;
 	assert_int_equal(read_text(text, &source, &config, &err), SHK_OK);
 	assert_true(config.insecure);
 	assert_string_equal(config.server, "http://api");
 	shk_kube_config_fini(&config);
 }
 
-static void test_loopback_needs_no_tls(void **state)
+static void test_loopback_needs_no_tls(void **)
 {
 	static const char *const urls[] = {"http://127.0.0.1:8001", "http://localhost:1",
 					   "http://[::1]:8001", "http://127.1.2.3"};
 	struct shk_arena arena = {0};
 	const char *why;
 
-	(void)state;
 	for (size_t i = 0; i < sizeof urls / sizeof urls[0]; i++)
 		assert_string_equal(server_url(urls[i], false, &arena, &why), urls[i]);
 	shk_arena_fini(&arena);
 }
 
-static void test_file_that_is_missing(void **state)
+static void test_file_that_is_missing(void **)
 {
 	const struct shk_kube_source source = {.kubeconfig = "/nowhere/config"};
 	struct shk_kube_config config;
 	struct shk_error err;
 
-	(void)state;
 	assert_int_equal(shk_kube_config_load(&source, &config, &err), SHK_E_NOT_FOUND);
 	assert_non_null(strstr(err.text, "/nowhere/config"));
 }
@@ -341,14 +328,13 @@ static void put_file(const char *folder, const char *name)
 	assert_int_equal(fclose(file), 0);
 }
 
-static void test_service_account(void **state)
+static void test_service_account(void **)
 {
 	char folder[] = "/tmp/shikiri-kube-XXXXXX";
 	struct shk_kube_source source = {.service_account = folder};
 	struct shk_kube_config config;
 	struct shk_error err;
 
-	(void)state;
 	assert_non_null(mkdtemp(folder));
 	assert_int_equal(setenv("KUBERNETES_SERVICE_HOST", "fd00::1", 1), 0);
 	assert_int_equal(setenv("KUBERNETES_SERVICE_PORT", "443", 1), 0);

@@ -3,7 +3,7 @@
 #include "outcome.h"
 #include "pace.h"
 
-static void test_statuses(void **state)
+static void test_statuses(void **)
 {
 	static const struct {
 		int status;
@@ -17,7 +17,6 @@ static void test_statuses(void **state)
 	    {0, SHK_KUBE_LOST},      {600, SHK_KUBE_LOST},
 	};
 
-	(void)state;
 	for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
 		struct attempt attempt = {.verb = SHK_KUBE_BIND,
 					  .number = 1,
@@ -33,7 +32,7 @@ static void test_statuses(void **state)
 }
 
 /* A write that the server may have seen is never repeated. */
-static void test_broken_attempts(void **state)
+static void test_broken_attempts(void **)
 {
 	static const struct {
 		enum shk_kube_verb verb;
@@ -54,7 +53,6 @@ static void test_broken_attempts(void **state)
 	    {SHK_KUBE_EVENT, false, SHK_KUBE_UNSENT, false},
 	};
 
-	(void)state;
 	for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
 		struct attempt attempt = {.verb = cases[i].verb,
 					  .number = 1,
@@ -68,11 +66,10 @@ static void test_broken_attempts(void **state)
 	}
 }
 
-static void test_backoff_grows_to_a_second(void **state)
+static void test_backoff_grows_to_a_second(void **)
 {
 	static const int expected[] = {100, 200, 400, 800, 1000, 1000};
 
-	(void)state;
 	for (unsigned i = 0; i < 6; i++) {
 		struct attempt attempt = {.verb = SHK_KUBE_GET_POD, .number = i + 1};
 
@@ -80,7 +77,7 @@ static void test_backoff_grows_to_a_second(void **state)
 	}
 }
 
-static void test_a_refused_token_is_read_once_more(void **state)
+static void test_a_refused_token_is_read_once_more(void **)
 {
 	struct attempt attempt = {.verb = SHK_KUBE_BIND,
 				  .number = 1,
@@ -91,7 +88,6 @@ static void test_a_refused_token_is_read_once_more(void **state)
 				  .retry_after_s = -1};
 	struct verdict verdict = outcome_judge(&attempt);
 
-	(void)state;
 	assert_true(verdict.again);
 	assert_true(verdict.refresh_token);
 	assert_int_equal(verdict.delay_ms, 0);
@@ -101,14 +97,13 @@ static void test_a_refused_token_is_read_once_more(void **state)
 	assert_int_equal(verdict.outcome, SHK_KUBE_REFUSED);
 }
 
-static void test_too_many_requests(void **state)
+static void test_too_many_requests(void **)
 {
 	static const struct {
 		int retry_after_s;
 		int delay_ms;
 	} cases[] = {{-1, 1000}, {0, 100}, {1, 1000}, {7, 7000}};
 
-	(void)state;
 	for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
 		struct attempt attempt = {.verb = SHK_KUBE_BIND,
 					  .number = 1,
@@ -124,7 +119,7 @@ static void test_too_many_requests(void **state)
 	}
 }
 
-static void test_a_budget_forbids(void **state)
+static void test_a_budget_forbids(void **)
 {
 	static const struct {
 		enum shk_kube_verb verb;
@@ -144,7 +139,6 @@ static void test_a_budget_forbids(void **state)
 	    {SHK_KUBE_BIND, 429, true, SHK_KUBE_UNSENT, true},
 	};
 
-	(void)state;
 	for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
 		struct attempt attempt = {.verb = cases[i].verb,
 					  .number = 1,
@@ -160,7 +154,7 @@ static void test_a_budget_forbids(void **state)
 	}
 }
 
-static void test_retry_after(void **state)
+static void test_retry_after(void **)
 {
 	static const struct {
 		const char *value;
@@ -177,16 +171,14 @@ static void test_retry_after(void **state)
 	    {" Wed, 21 Oct 2026 07:28:00 GMT\r\n", 1},
 	};
 
-	(void)state;
 	for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++)
 		assert_int_equal(outcome_retry_after(shk_sv(cases[i].value)), cases[i].seconds);
 }
 
-static void test_a_line_of_the_head(void **state)
+static void test_a_line_of_the_head(void **)
 {
 	int seconds = -1;
 
-	(void)state;
 	assert_false(outcome_header(shk_sv("Content-Length: 7\r\n"), &seconds));
 	assert_false(outcome_header(shk_sv("Retry-After"), &seconds));
 	assert_false(outcome_header(shk_sv("\r\n"), &seconds));
@@ -204,11 +196,10 @@ static unsigned take_all(struct pace *pace, int64_t now_ms)
 	return n;
 }
 
-static void test_no_second_has_more(void **state)
+static void test_no_second_has_more(void **)
 {
 	struct pace pace = {.oldest = 0};
 
-	(void)state;
 	assert_int_equal(take_all(&pace, 1000), PACE_A_SECOND);
 	assert_int_equal(pace_ready_ms(&pace, PACE_A_SECOND), 2000);
 	assert_int_equal(take_all(&pace, 1999), 0);

@@ -36,7 +36,7 @@
 		HEAD, 200, NULL                                                                    \
 	}
 
-static void test_list_then_watch(void **state)
+static void test_list_then_watch(void **)
 {
 	static const struct step steps[] = {
 	    {ASK, 0, FIRST_PATH},
@@ -79,11 +79,10 @@ static void test_list_then_watch(void **state)
 	    {DONE, 0, NULL},
 	};
 
-	(void)state;
 	expect_script(SHK_KUBE_NODES, steps);
 }
 
-static void test_pages(void **state)
+static void test_pages(void **)
 {
 	static const struct step steps[] = {
 	    {ASK, 0, FIRST_PATH},
@@ -104,12 +103,11 @@ static void test_pages(void **state)
 	    {DONE, 0, NULL},
 	};
 
-	(void)state;
 	expect_script(SHK_KUBE_NODES, steps);
 }
 
 /* What came before the token expired isn't listed: the whole list is read again. */
-static void test_page_expires(void **state)
+static void test_page_expires(void **)
 {
 	static const struct step steps[] = {
 	    {ASK, 0, FIRST_PATH},
@@ -130,11 +128,10 @@ static void test_page_expires(void **state)
 	    {DONE, 0, NULL},
 	};
 
-	(void)state;
 	expect_script(SHK_KUBE_NODES, steps);
 }
 
-static void test_a_list_that_breaks_begins_again(void **state)
+static void test_a_list_that_breaks_begins_again(void **)
 {
 	static const struct step steps[] = {
 	    {ASK, 0, FIRST_PATH},
@@ -176,11 +173,10 @@ static void test_a_list_that_breaks_begins_again(void **state)
 	    {DONE, 0, NULL},
 	};
 
-	(void)state;
 	expect_script(SHK_KUBE_NODES, steps);
 }
 
-static void test_watch_expires(void **state)
+static void test_watch_expires(void **)
 {
 	static const struct step steps[] = {
 	    LISTED,
@@ -210,12 +206,11 @@ static void test_watch_expires(void **state)
 	    {DONE, 0, NULL},
 	};
 
-	(void)state;
 	expect_script(SHK_KUBE_NODES, steps);
 }
 
 /* A server that doesn't end a quiet watch may keep events back, too. */
-static void test_a_silent_watch_lists_again(void **state)
+static void test_a_silent_watch_lists_again(void **)
 {
 	static const struct step steps[] = {
 	    LISTED,
@@ -232,12 +227,11 @@ static void test_a_silent_watch_lists_again(void **state)
 	    {DONE, 0, NULL},
 	};
 
-	(void)state;
 	expect_script(SHK_KUBE_NODES, steps);
 }
 
 /* Whole seconds, and at least one; what is given up earlier isn't asked more than once a second. */
-static void test_a_watch_is_shorter_than_news_may_live(void **state)
+static void test_a_watch_is_shorter_than_news_may_live(void **)
 {
 	static const struct {
 		int64_t age_ms;
@@ -248,7 +242,6 @@ static void test_a_watch_is_shorter_than_news_may_live(void **state)
 		     {9000, 3, 4, 7500},
 		     {3600000, 1200, 1800, 3000000}};
 
-	(void)state;
 	for (size_t i = 0; i < N(cases); i++) {
 		struct reflector *reflector = reflector_new(SHK_KUBE_NODES, i, 0);
 		struct shk_facts *facts = shk_facts_new();
@@ -272,7 +265,7 @@ static void test_a_watch_is_shorter_than_news_may_live(void **state)
 	}
 }
 
-static void test_a_lower_age_ends_a_longer_watch(void **state)
+static void test_a_lower_age_ends_a_longer_watch(void **)
 {
 	struct reflector *reflector = reflector_new(SHK_KUBE_NODES, 7, 0);
 	struct shk_facts *facts = shk_facts_new();
@@ -280,7 +273,6 @@ static void test_a_lower_age_ends_a_longer_watch(void **state)
 	const char *path;
 	int64_t at_ms;
 
-	(void)state;
 	assert_true(reflector_due(reflector, 0, &path, &at_ms));
 	assert_false(reflector_limit_age(reflector, 2000)); /* lists are let be */
 	assert_false(reflector_limit_age(reflector, 90000));
@@ -299,7 +291,7 @@ static void test_a_lower_age_ends_a_longer_watch(void **state)
 	reflector_free(reflector);
 }
 
-static void test_relist_expires(void **state)
+static void test_relist_expires(void **)
 {
 	static const struct step expired[] = {
 	    LISTED,
@@ -348,18 +340,16 @@ static void test_relist_expires(void **state)
 	    {DONE, 0, NULL},
 	};
 
-	(void)state;
 	expect_script(SHK_KUBE_NODES, expired);
 	expect_script(SHK_KUBE_NODES, too_large);
 	expect_script(SHK_KUBE_NODES, too_large_in_words);
 }
 
 /* None of these says anything about the version, so it is kept and nothing is listed again. */
-static void test_watch_is_refused(void **state)
+static void test_watch_is_refused(void **)
 {
 	static const int codes[] = {401, 403, 408, 429, 500, 502, 503, 504};
 
-	(void)state;
 	for (size_t i = 0; i < N(codes); i++) {
 		const struct step steps[] = {
 		    LISTED,
@@ -396,11 +386,10 @@ static void test_watch_is_refused(void **state)
 }
 
 /* The same would be refused again. */
-static void test_watch_is_refused_for_good(void **state)
+static void test_watch_is_refused_for_good(void **)
 {
 	static const int codes[] = {400, 404, 422};
 
-	(void)state;
 	for (size_t i = 0; i < N(codes); i++) {
 		const struct step steps[] = {
 		    LISTED,
@@ -419,14 +408,13 @@ static void test_watch_is_refused_for_good(void **state)
 	}
 }
 
-static void test_retry_after(void **state)
+static void test_retry_after(void **)
 {
 	static const struct {
 		int seconds;
 		int64_t least_ms, most_ms;
 	} cases[] = {{-1, 0, 800}, {0, 0, 800}, {7, 7000, 7000}, {1000000, 120000, 120000}};
 
-	(void)state;
 	for (size_t i = 0; i < N(cases); i++) {
 		struct reflector *reflector = reflector_new(SHK_KUBE_NODES, 3, 0);
 		struct shk_facts *facts = shk_facts_new();
@@ -443,7 +431,7 @@ static void test_retry_after(void **state)
 	}
 }
 
-static void test_internal_errors_are_bounded(void **state)
+static void test_internal_errors_are_bounded(void **)
 {
 #define INTERNAL                                                                                   \
 	{HEAD, 200, NULL}, {ABORT, 0, EVENT("ERROR", STATUS("500", "InternalError", "oh"))},       \
@@ -468,11 +456,10 @@ static void test_internal_errors_are_bounded(void **state)
 	    {DONE, 0, NULL},
 	};
 
-	(void)state;
 	expect_script(SHK_KUBE_NODES, steps);
 }
 
-static void test_short_watches_are_failures(void **state)
+static void test_short_watches_are_failures(void **)
 {
 	static const struct step steps[] = {
 	    LISTED,
@@ -497,11 +484,10 @@ static void test_short_watches_are_failures(void **state)
 	    {DONE, 0, NULL},
 	};
 
-	(void)state;
 	expect_script(SHK_KUBE_NODES, steps);
 }
 
-static void test_a_cut_event_comes_again(void **state)
+static void test_a_cut_event_comes_again(void **)
 {
 	static const struct step steps[] = {
 	    LISTED,
@@ -517,11 +503,10 @@ static void test_a_cut_event_comes_again(void **state)
 	    {DONE, 0, NULL},
 	};
 
-	(void)state;
 	expect_script(SHK_KUBE_NODES, steps);
 }
 
-static void test_versions_are_opaque(void **state)
+static void test_versions_are_opaque(void **)
 {
 	static const struct step steps[] = {
 	    {ASK, 0, FIRST_PATH},
@@ -538,12 +523,11 @@ static void test_versions_are_opaque(void **state)
 	    {DONE, 0, NULL},
 	};
 
-	(void)state;
 	expect_script(SHK_KUBE_NODES, steps);
 }
 
 /* What can't be read offers nothing, stays listed, and stops nobody. */
-static void test_unreadable_nodes(void **state)
+static void test_unreadable_nodes(void **)
 {
 #define BAD_NODE(name, version)                                                                    \
 	"{\"metadata\":{\"name\":\"" name "\",\"resourceVersion\":\"" version                      \
@@ -578,17 +562,15 @@ static void test_unreadable_nodes(void **state)
 	    {DONE, 0, NULL},
 	};
 
-	(void)state;
 	expect_script(SHK_KUBE_NODES, steps);
 }
 
 /* A list that doesn't say whom it holds would make them vanish. */
-static void test_nameless_items_spoil_a_list(void **state)
+static void test_nameless_items_spoil_a_list(void **)
 {
 	static const char *const items[] = {"{\"metadata\":{}}", "7", "{\"kind\":\"Pod\"}",
 					    "{\"metadata\":{\"name\":\"a\",\"name\":\"a\"}}"};
 
-	(void)state;
 	for (size_t i = 0; i < N(items); i++) {
 		char list[200];
 
@@ -606,7 +588,7 @@ static void test_nameless_items_spoil_a_list(void **state)
 	}
 }
 
-static void test_pods(void **state)
+static void test_pods(void **)
 {
 #define POD(uid, rest)                                                                             \
 	"{\"metadata\":{\"name\":\"p\",\"namespace\":\"n\",\"uid\":\"" uid                         \
@@ -633,11 +615,10 @@ static void test_pods(void **state)
 	    {DONE, 0, NULL},
 	};
 
-	(void)state;
 	expect_script(SHK_KUBE_PODS, steps);
 }
 
-static void test_small_kinds(void **state)
+static void test_small_kinds(void **)
 {
 	static const struct step namespaces[] = {
 	    {ASK, 0, "/api/v1/namespaces?limit=500"},
@@ -678,7 +659,6 @@ static void test_small_kinds(void **state)
 	    {DONE, 0, NULL},
 	};
 
-	(void)state;
 	expect_script(SHK_KUBE_BUDGETS, budgets);
 	expect_script(SHK_KUBE_NAMESPACES, namespaces);
 	expect_script(SHK_KUBE_PRIORITY_CLASSES, classes);
@@ -692,7 +672,7 @@ static void test_small_kinds(void **state)
 
 #define VOLUMES "/api/v1/persistentvolumes"
 
-static void test_a_stale_list_of_volumes_is_withdrawn(void **state)
+static void test_a_stale_list_of_volumes_is_withdrawn(void **)
 {
 	static const struct step steps[] = {
 	    {ASK, 0, VOLUMES "?limit=500"},
@@ -718,11 +698,10 @@ static void test_a_stale_list_of_volumes_is_withdrawn(void **state)
 	    {DONE, 0, NULL},
 	};
 
-	(void)state;
 	expect_script(SHK_KUBE_VOLUMES, steps);
 }
 
-static void test_pod_groups_of_either_version_or_none(void **state)
+static void test_pod_groups_of_either_version_or_none(void **)
 {
 	static const struct step steps[] = {
 	    {ASK, 0, BETA_GROUPS},
@@ -754,13 +733,12 @@ static void test_pod_groups_of_either_version_or_none(void **state)
 	    {DONE, 0, NULL},
 	};
 
-	(void)state;
 	expect_script(SHK_KUBE_POD_GROUPS, steps);
 }
 
 #define CLAIMS "/apis/resource.k8s.io/v1/resourceclaims"
 
-static void test_a_refused_dra_kind_is_no_empty_list(void **state)
+static void test_a_refused_dra_kind_is_no_empty_list(void **)
 {
 	static const struct step steps[] = {
 	    {ASK, 0, CLAIMS "?limit=500"},
@@ -789,11 +767,10 @@ static void test_a_refused_dra_kind_is_no_empty_list(void **state)
 	    {DONE, 0, NULL},
 	};
 
-	(void)state;
 	expect_script(SHK_KUBE_CLAIMS, steps);
 }
 
-static void test_health_forgets_failures(void **state)
+static void test_health_forgets_failures(void **)
 {
 	static const struct step steps[] = {
 	    {ASK, 0, FIRST_PATH},    {END, 0, "refused"},         {ASK, 800, FIRST_PATH},
@@ -804,7 +781,6 @@ static void test_health_forgets_failures(void **state)
 	    {END, 0, "reset"},       {ASK, 800, WATCH_PATH("2")}, {DONE, 0, NULL},
 	};
 
-	(void)state;
 	expect_script(SHK_KUBE_NODES, steps);
 }
 

@@ -36,13 +36,12 @@ static void check_message(const struct message *message, const char *method, con
 	assert_string_equal(message->body.data, body);
 }
 
-static void test_binding(void **state)
+static void test_binding(void **)
 {
 	struct shk_kube_request ask = bind_of();
 	struct shk_arena arena = {0};
 	struct message message;
 
-	(void)state;
 	message_build(&ask, "", 0, &arena, &message);
 	check_message(
 	    &message, "POST", "/api/v1/namespaces/vision/pods/llm-0/binding", "application/json",
@@ -63,13 +62,12 @@ static void test_binding(void **state)
 	shk_arena_fini(&arena);
 }
 
-static void test_get_and_touch(void **state)
+static void test_get_and_touch(void **)
 {
 	struct shk_kube_request ask = bind_of();
 	struct shk_arena arena = {0};
 	struct message message;
 
-	(void)state;
 	ask.verb = SHK_KUBE_GET_POD;
 	message_build(&ask, "", 0, &arena, &message);
 	check_message(&message, "GET", "/api/v1/namespaces/vision/pods/llm-0", NULL, NULL);
@@ -87,7 +85,7 @@ static void test_get_and_touch(void **state)
 }
 
 /* Versions are preconditions, and nothing else is changed. */
-static void test_claims(void **state)
+static void test_claims(void **)
 {
 	static const struct {
 		enum shk_kube_verb verb;
@@ -103,7 +101,6 @@ static void test_claims(void **state)
 	};
 	struct shk_arena arena = {0};
 
-	(void)state;
 	for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
 		struct shk_kube_request ask = bind_of();
 		struct message message;
@@ -121,7 +118,7 @@ static void test_claims(void **state)
 	shk_arena_fini(&arena);
 }
 
-static void test_nominations(void **state)
+static void test_nominations(void **)
 {
 	static const struct {
 		enum shk_kube_verb verb;
@@ -140,7 +137,6 @@ static void test_nominations(void **state)
 	};
 	struct shk_arena arena = {0};
 
-	(void)state;
 	for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
 		struct shk_kube_request ask = bind_of();
 		struct message message;
@@ -164,13 +160,12 @@ static void test_nominations(void **state)
 	shk_arena_fini(&arena);
 }
 
-static void test_eviction(void **state)
+static void test_eviction(void **)
 {
 	struct shk_kube_request ask = bind_of();
 	struct shk_arena arena = {0};
 	struct message message;
 
-	(void)state;
 	ask.verb = SHK_KUBE_EVICT;
 	message_build(&ask, "", 0, &arena, &message);
 	check_message(&message, "POST", "/api/v1/namespaces/vision/pods/llm-0/eviction",
@@ -186,13 +181,12 @@ static void test_eviction(void **state)
 	shk_arena_fini(&arena);
 }
 
-static void test_reviews(void **state)
+static void test_reviews(void **)
 {
 	struct shk_kube_request ask = {.verb = SHK_KUBE_REVIEW, .path = "/apis/x", .text = "{}"};
 	struct shk_arena arena = {0};
 	struct message message;
 
-	(void)state;
 	assert_null(request_fault(&ask));
 	message_build(&ask, "", 0, &arena, &message);
 	check_message(&message, "POST", "/apis/x", "application/json", "{}");
@@ -202,14 +196,13 @@ static void test_reviews(void **state)
 	shk_arena_fini(&arena);
 }
 
-static void test_events(void **state)
+static void test_events(void **)
 {
 	struct shk_kube_request ask = bind_of();
 	struct shk_arena arena = {0};
 	struct message message;
 	char name[254] = "";
 
-	(void)state;
 	ask.verb = SHK_KUBE_EVENT;
 	ask.warning = true;
 	message_build(&ask, "host-1", 0, &arena, &message);
@@ -232,13 +225,12 @@ static void test_events(void **state)
 	shk_arena_fini(&arena);
 }
 
-static void test_names_are_checked(void **state)
+static void test_names_are_checked(void **)
 {
 	static const char *const bad[] = {"",      "..",    "a/b",  "a?b", "A",
 					  "a%2fb", "../..", "a\nb", "a b", NULL};
 	struct shk_kube_request good = bind_of();
 
-	(void)state;
 	assert_null(request_fault(&good));
 	for (size_t i = 0; i < sizeof bad / sizeof bad[0]; i++) {
 		struct shk_kube_request ask = good;
@@ -254,11 +246,10 @@ static void test_names_are_checked(void **state)
 	}
 }
 
-static void test_what_each_verb_needs(void **state)
+static void test_what_each_verb_needs(void **)
 {
 	struct shk_kube_request ask = bind_of();
 
-	(void)state;
 	ask.resource_version = "";
 	assert_non_null(request_fault(&ask));
 	ask.resource_version = NULL;
@@ -285,13 +276,12 @@ static void test_what_each_verb_needs(void **state)
 	assert_non_null(request_fault(&ask));
 }
 
-static void test_copies_are_cut(void **state)
+static void test_copies_are_cut(void **)
 {
 	struct shk_kube_request ask = bind_of();
 	struct request *request;
 	char text[2048];
 
-	(void)state;
 	memset(text, 'x', sizeof text);
 	memcpy(text + 999, "\xC3\xBC", 2);
 	text[sizeof text - 1] = '\0';
@@ -303,7 +293,7 @@ static void test_copies_are_cut(void **state)
 	request_free(request);
 }
 
-static void test_queue_is_bounded(void **state)
+static void test_queue_is_bounded(void **)
 {
 	struct shk_kube_request ask = bind_of();
 	struct queue queue;
@@ -312,7 +302,6 @@ static void test_queue_is_bounded(void **state)
 	size_t reviews = 0;
 	size_t others = 0;
 
-	(void)state;
 	queue_init(&queue);
 	ask.verb = SHK_KUBE_EVENT;
 	for (request = request_copy(&ask); queue_push(&queue, request); events++)
@@ -332,14 +321,13 @@ static void test_queue_is_bounded(void **state)
 	queue_fini(&queue);
 }
 
-static void test_queue_gives_up_the_late(void **state)
+static void test_queue_gives_up_the_late(void **)
 {
 	static const int64_t deadlines[] = {300, 100, 200};
 	struct shk_kube_request ask = bind_of();
 	struct queue queue;
 	struct request *request;
 
-	(void)state;
 	queue_init(&queue);
 	assert_null(queue_pop_late(&queue, INT64_MAX));
 	for (size_t i = 0; i < 3; i++) {

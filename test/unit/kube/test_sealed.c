@@ -16,14 +16,13 @@
 
 #include "sealed.h"
 
-static void test_only_the_owner_reads_it_until_it_is_closed(void **state)
+static void test_only_the_owner_reads_it_until_it_is_closed(void **)
 {
 	struct shk_error err = {0};
 	struct shk_buf text = {0};
 	struct sealed sealed = {.fd = -1};
 	struct stat info = {0};
 
-	(void)state;
 	assert_int_equal(sealed_open(shk_sv("a key"), &sealed, &err), SHK_OK);
 	assert_int_equal(lstat(sealed.path, &info), 0);
 	assert_true(S_ISREG(info.st_mode));
@@ -36,7 +35,7 @@ static void test_only_the_owner_reads_it_until_it_is_closed(void **state)
 	shk_buf_fini(&text);
 }
 
-static void test_a_killed_process_leaves_no_file(void **state)
+static void test_a_killed_process_leaves_no_file(void **)
 {
 	const struct timespec pause = {.tv_nsec = 10000000};
 	struct shk_error err = {0};
@@ -44,7 +43,6 @@ static void test_a_killed_process_leaves_no_file(void **state)
 	int ends[2];
 	pid_t pid;
 
-	(void)state;
 	shk_pipe_open(ends);
 	pid = fork();
 	if (pid == 0) {

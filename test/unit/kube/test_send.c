@@ -23,9 +23,8 @@
 
 #define COUNT(array) (sizeof(array) / sizeof(array)[0])
 
-static int before_each(void **state)
+static int before_each(void **)
 {
-	(void)state;
 	fixture_reset();
 	return 0;
 }
@@ -62,7 +61,7 @@ static void check_bind(const struct server_step *steps, size_t n, int64_t deadli
 	assert_int_equal(asked, requests);
 }
 
-static void test_bind_goes_over_the_wire(void **state)
+static void test_bind_goes_over_the_wire(void **)
 {
 	static const struct server_step steps[] = {{CREATED, THEN_KEEP, 0}};
 	struct shk_kube_config config = {.token = "sesame"};
@@ -71,7 +70,6 @@ static void test_bind_goes_over_the_wire(void **state)
 	struct shk_kube_request request = fixture_bind(LONG_MS);
 	const char *seen;
 
-	(void)state;
 	assert_true(shk_kube_send(kube, &request));
 	assert_int_equal(fixture_reply(0)->reply.outcome, SHK_KUBE_OK);
 	assert_int_equal(fixture_reply(0)->reply.http_status, 201);
@@ -91,7 +89,7 @@ static void test_bind_goes_over_the_wire(void **state)
 	shk_kube_config_fini(&config);
 }
 
-static void test_answers_that_decide(void **state)
+static void test_answers_that_decide(void **)
 {
 	static const struct {
 		const char *answer;
@@ -107,7 +105,6 @@ static void test_answers_that_decide(void **state)
 	     "the server answered 502"},
 	};
 
-	(void)state;
 	for (size_t i = 0; i < COUNT(cases); i++) {
 		const struct server_step step = {cases[i].answer, THEN_CLOSE, 0};
 		struct shk_kube_request request = fixture_bind(LONG_MS);
@@ -122,7 +119,7 @@ static void test_answers_that_decide(void **state)
 	}
 }
 
-static void test_a_budget_protects_a_pod(void **state)
+static void test_a_budget_protects_a_pod(void **)
 {
 	static const struct server_step steps[] = {
 	    {BUSY, THEN_KEEP, 0},
@@ -133,7 +130,6 @@ static void test_a_budget_protects_a_pod(void **state)
 	const struct fixture_reply *reply;
 	size_t asked;
 
-	(void)state;
 	request.verb = SHK_KUBE_EVICT;
 	reply = ask(steps, COUNT(steps), &request, &asked);
 	assert_int_equal(reply->reply.outcome, SHK_KUBE_PROTECTED);
@@ -142,7 +138,7 @@ static void test_a_budget_protects_a_pod(void **state)
 	assert_int_equal(asked, 2);
 }
 
-static void test_lost_after_sending(void **state)
+static void test_lost_after_sending(void **)
 {
 	static const struct server_step cut[] = {
 	    {"HTTP/1.1 201 Created\r\nContent-Length: 100\r\n\r\n{", THEN_CLOSE, 0}};
@@ -150,7 +146,6 @@ static void test_lost_after_sending(void **state)
 	static const struct server_step hung[] = {{NULL, THEN_HANG, 0}};
 	static const struct server_step slow[] = {{CREATED, THEN_KEEP, 100000}};
 
-	(void)state;
 	check_bind(cut, 1, LONG_MS, SHK_KUBE_LOST, 1);
 	fixture_reset();
 	check_bind(closed, 1, LONG_MS, SHK_KUBE_LOST, 1);
@@ -161,7 +156,7 @@ static void test_lost_after_sending(void **state)
 }
 
 /* The server drops a kept connection under the second bind: libcurl would send it again. */
-static void test_never_sent_twice(void **state)
+static void test_never_sent_twice(void **)
 {
 	static const struct server_step steps[] = {
 	    {CREATED, THEN_KEEP, 0}, {NULL, THEN_CLOSE, 0}, {CREATED, THEN_KEEP, 0}};
@@ -170,7 +165,6 @@ static void test_never_sent_twice(void **state)
 	struct shk_kube *kube = fixture_start(&config, server, 0);
 	struct shk_kube_request request = fixture_bind(LONG_MS);
 
-	(void)state;
 	assert_true(shk_kube_send(kube, &request));
 	assert_int_equal(fixture_reply(0)->reply.outcome, SHK_KUBE_OK);
 	assert_true(shk_kube_send(kube, &request));
@@ -183,7 +177,7 @@ static void test_never_sent_twice(void **state)
 }
 
 /* The port stays bound but does not listen, so that no other test's server can take it. */
-static void test_refused_connection_is_unsent(void **state)
+static void test_refused_connection_is_unsent(void **)
 {
 	struct sockaddr_in address = {.sin_family = AF_INET,
 				      .sin_addr.s_addr = htonl(INADDR_LOOPBACK)};
@@ -193,7 +187,6 @@ static void test_refused_connection_is_unsent(void **state)
 	struct shk_kube_request request = fixture_bind(SHORT_MS);
 	struct shk_kube *kube;
 
-	(void)state;
 	assert_int_equal(bind(holder, (struct sockaddr *)&address, size), 0);
 	assert_int_equal(getsockname(holder, (struct sockaddr *)&address, &size), 0);
 	config.server =
@@ -209,37 +202,33 @@ static void test_refused_connection_is_unsent(void **state)
 	shk_kube_config_fini(&config);
 }
 
-static void test_too_many_then_created(void **state)
+static void test_too_many_then_created(void **)
 {
 	static const struct server_step steps[] = {{BUSY, THEN_KEEP, 0}, {CREATED, THEN_KEEP, 0}};
 
-	(void)state;
 	check_bind(steps, COUNT(steps), LONG_MS, SHK_KUBE_OK, 2);
 }
 
-static void test_too_many_to_the_end(void **state)
+static void test_too_many_to_the_end(void **)
 {
 	static const struct server_step later[] = {
 	    {"HTTP/1.1 429 No\r\nRetry-After: 30\r\nContent-Length: 0\r\n\r\n", THEN_KEEP, 0}};
 
-	(void)state;
 	check_bind(later, 1, LONG_MS, SHK_KUBE_UNSENT, 1);
 }
 
-static void test_redirect_is_not_followed(void **state)
+static void test_redirect_is_not_followed(void **)
 {
 	static const struct server_step steps[] = {
 	    {"HTTP/1.1 307 No\r\nLocation: /elsewhere\r\nContent-Length: 0\r\n\r\n", THEN_KEEP, 0}};
 
-	(void)state;
 	check_bind(steps, 1, LONG_MS, SHK_KUBE_REFUSED, 1);
 }
 
-static void test_static_token_is_refused_at_once(void **state)
+static void test_static_token_is_refused_at_once(void **)
 {
 	static const struct server_step steps[] = {{NO_TOKEN, THEN_KEEP, 0}};
 
-	(void)state;
 	check_bind(steps, 1, LONG_MS, SHK_KUBE_REFUSED, 1);
 }
 
@@ -252,7 +241,7 @@ static void write_token(const char *path, const char *token)
 	assert_int_equal(fclose(file), 0);
 }
 
-static void test_new_token_after_401(void **state)
+static void test_new_token_after_401(void **)
 {
 	static const struct server_step steps[] = {{CREATED, THEN_KEEP, 0},
 						   {NO_TOKEN, THEN_KEEP, 0},
@@ -264,7 +253,6 @@ static void test_new_token_after_401(void **state)
 	struct shk_kube_request request = fixture_bind(LONG_MS);
 	struct shk_kube *kube;
 
-	(void)state;
 	assert_true(mkstemp(path) >= 0);
 	write_token(path, "old\n");
 	kube = fixture_start(&config, server, 0);
@@ -286,7 +274,7 @@ static void test_new_token_after_401(void **state)
 	assert_int_equal(remove(path), 0);
 }
 
-static void test_get_is_asked_again(void **state)
+static void test_get_is_asked_again(void **)
 {
 	static const struct server_step steps[] = {
 	    {NULL, THEN_CLOSE, 0}, {STATUS("503", "no"), THEN_CLOSE, 0}, {POD, THEN_CLOSE, 0}};
@@ -294,7 +282,6 @@ static void test_get_is_asked_again(void **state)
 	const struct fixture_reply *reply;
 	size_t asked;
 
-	(void)state;
 	request.verb = SHK_KUBE_GET_POD;
 	reply = ask(steps, COUNT(steps), &request, &asked);
 	assert_int_equal(reply->reply.outcome, SHK_KUBE_OK);
@@ -302,7 +289,7 @@ static void test_get_is_asked_again(void **state)
 	assert_int_equal(asked, 3);
 }
 
-static void test_touch_brings_the_pod(void **state)
+static void test_touch_brings_the_pod(void **)
 {
 	static const struct server_step good[] = {{POD, THEN_CLOSE, 0}};
 	static const struct server_step odd[] = {{CREATED, THEN_CLOSE, 0}};
@@ -310,7 +297,6 @@ static void test_touch_brings_the_pod(void **state)
 	const struct fixture_reply *reply;
 	size_t asked;
 
-	(void)state;
 	request.verb = SHK_KUBE_TOUCH_POD;
 	assert_string_equal(ask(good, 1, &request, &asked)->pod, "u-1");
 	fixture_reset();
@@ -320,14 +306,13 @@ static void test_touch_brings_the_pod(void **state)
 }
 
 /* Long where nobody reads: what it says of the pod counts all the same. */
-static void test_answers_of_any_length(void **state)
+static void test_answers_of_any_length(void **)
 {
 	struct shk_buf answer = {0};
 	struct server_step step = {.then = THEN_CLOSE};
 	struct shk_kube_request request = fixture_bind(LONG_MS);
 	size_t asked;
 
-	(void)state;
 	shk_buf_puts(&answer,
 		     "HTTP/1.1 200 OK\r\nConnection: close\r\n\r\n{\"metadata\":{\"x\":\"");
 	for (int i = 0; i < 1500000; i++)
@@ -339,13 +324,12 @@ static void test_answers_of_any_length(void **state)
 	shk_buf_fini(&answer);
 }
 
-static void test_bad_names_are_not_sent(void **state)
+static void test_bad_names_are_not_sent(void **)
 {
 	static const struct server_step steps[] = {{CREATED, THEN_KEEP, 0}};
 	struct shk_kube_request request = fixture_bind(LONG_MS);
 	size_t asked;
 
-	(void)state;
 	request.name = "../secrets/a";
 	assert_int_equal(ask(steps, 1, &request, &asked)->reply.outcome, SHK_KUBE_REFUSED);
 	assert_int_equal(asked, 0);
@@ -356,16 +340,15 @@ static void test_bad_names_are_not_sent(void **state)
 	assert_int_equal(asked, 0);
 }
 
-static void test_past_deadline_is_not_sent(void **state)
+static void test_past_deadline_is_not_sent(void **)
 {
 	static const struct server_step steps[] = {{CREATED, THEN_KEEP, 0}};
 
-	(void)state;
 	check_bind(steps, 1, -1, SHK_KUBE_UNSENT, 0);
 }
 
 /* The first bind keeps the only slot for most of the second one's time. */
-static void test_a_bind_that_queued_for_most_of_its_time_is_not_sent(void **state)
+static void test_a_bind_that_queued_for_most_of_its_time_is_not_sent(void **)
 {
 	static const struct server_step steps[] = {{NULL, THEN_HANG, 0}, {NULL, THEN_HANG, 0}};
 	struct shk_kube_config config = {.token = "sesame"};
@@ -373,7 +356,6 @@ static void test_a_bind_that_queued_for_most_of_its_time_is_not_sent(void **stat
 	struct shk_kube *kube = fixture_start(&config, server, 1);
 	struct shk_kube_request request = fixture_bind(SHORT_MS);
 
-	(void)state;
 	assert_true(shk_kube_send(kube, &request));
 	request.id = 2;
 	request.deadline_ms += 200;
@@ -387,7 +369,7 @@ static void test_a_bind_that_queued_for_most_of_its_time_is_not_sent(void **stat
 }
 
 /* The first request times out, which shows a slow server. The second is answered in about 3 s. */
-static void test_a_slow_server_may_answer_after_the_deadline(void **state)
+static void test_a_slow_server_may_answer_after_the_deadline(void **)
 {
 	static const struct server_step steps[] = {{NULL, THEN_HANG, 0},
 						   {CREATED, THEN_CLOSE, 65000}};
@@ -396,7 +378,6 @@ static void test_a_slow_server_may_answer_after_the_deadline(void **state)
 	struct shk_kube *kube = fixture_start(&config, server, 0);
 	struct shk_kube_request request = fixture_bind(SHORT_MS);
 
-	(void)state;
 	assert_true(shk_kube_send(kube, &request));
 	assert_int_equal(fixture_reply(0)->reply.outcome, SHK_KUBE_LOST);
 	request = fixture_bind(SHORT_MS);
@@ -419,7 +400,7 @@ static struct shk_kube_request status_request(void)
 					 .deadline_ms = shk_clock_boot_ms() + LONG_MS};
 }
 
-static void test_a_refused_status_is_not_retried(void **state)
+static void test_a_refused_status_is_not_retried(void **)
 {
 	static const struct server_step steps[] = {{STATUS("500", "webhook"), THEN_CLOSE, 0},
 						   {BUSY, THEN_CLOSE, 0},
@@ -427,7 +408,6 @@ static void test_a_refused_status_is_not_retried(void **state)
 	struct shk_kube_request request = status_request();
 	size_t asked;
 
-	(void)state;
 	for (size_t i = 0; i < 2; i++) {
 		fixture_reset();
 		assert_int_not_equal(
@@ -436,7 +416,7 @@ static void test_a_refused_status_is_not_retried(void **state)
 	}
 }
 
-static void test_slow_statuses_and_events_add_no_slack(void **state)
+static void test_slow_statuses_and_events_add_no_slack(void **)
 {
 	static const struct server_step steps[] = {
 	    {CREATED, THEN_KEEP, 1000}, {CREATED, THEN_KEEP, 1000}, {CREATED, THEN_KEEP, 1000}};
@@ -446,7 +426,6 @@ static void test_slow_statuses_and_events_add_no_slack(void **state)
 	struct shk_kube_request requests[] = {status_request(), fixture_bind(LONG_MS),
 					      status_request()};
 
-	(void)state;
 	requests[1].verb = SHK_KUBE_EVENT;
 	requests[1].reason = requests[1].message = "GPUWaiting";
 	for (size_t i = 0; i < COUNT(requests); i++) {
@@ -461,7 +440,7 @@ static void test_slow_statuses_and_events_add_no_slack(void **state)
 }
 
 /* The first bind hangs; the second may not begin, the read may. */
-static void test_binds_in_flight_are_bounded(void **state)
+static void test_binds_in_flight_are_bounded(void **)
 {
 	static const struct server_step steps[] = {{NULL, THEN_HANG, 0}, {POD, THEN_CLOSE, 0}};
 	struct shk_kube_config config = {.token = "sesame"};
@@ -469,7 +448,6 @@ static void test_binds_in_flight_are_bounded(void **state)
 	struct shk_kube *kube = fixture_start(&config, server, 1);
 	struct shk_kube_request request = fixture_bind(LONG_MS);
 
-	(void)state;
 	assert_true(shk_kube_send(kube, &request));
 	(void)server_request(server, 0);
 	request.id = 2;
@@ -491,11 +469,10 @@ static void test_binds_in_flight_are_bounded(void **state)
 }
 
 /* Nobody listens there: whoever minds it can't be answered. */
-static void test_environment_names_no_proxy(void **state)
+static void test_environment_names_no_proxy(void **)
 {
 	static const struct server_step steps[] = {{CREATED, THEN_KEEP, 0}};
 
-	(void)state;
 	assert_int_equal(setenv("http_proxy", "http://127.0.0.1:1", 1), 0);
 	assert_int_equal(setenv("all_proxy", "http://127.0.0.1:1", 1), 0);
 	check_bind(steps, 1, LONG_MS, SHK_KUBE_OK, 1);
@@ -503,7 +480,7 @@ static void test_environment_names_no_proxy(void **state)
 	assert_int_equal(unsetenv("all_proxy"), 0);
 }
 
-static void test_configured_proxy_is_used(void **state)
+static void test_configured_proxy_is_used(void **)
 {
 	static const struct server_step steps[] = {{CREATED, THEN_KEEP, 0}};
 	struct server *proxy = server_start(steps, 1, NULL);
@@ -511,7 +488,6 @@ static void test_configured_proxy_is_used(void **state)
 	struct shk_kube_request request = fixture_bind(LONG_MS);
 	struct shk_kube *kube;
 
-	(void)state;
 	assert_int_equal(setenv("no_proxy", "*", 1), 0);
 	config.proxy = shk_arena_printf(&config.arena, "http://127.0.0.1:%u", server_port(proxy));
 	kube = fixture_start(&config, NULL, 0);

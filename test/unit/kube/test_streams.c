@@ -24,14 +24,13 @@ static void end(struct run *run)
 	shk_kube_config_fini(&run->config);
 }
 
-static int before_each(void **state)
+static int before_each(void **)
 {
-	(void)state;
 	fixture_reset();
 	return 0;
 }
 
-static void test_stream_brings_facts(void **state)
+static void test_stream_brings_facts(void **)
 {
 	static const struct server_step steps[] = {
 	    {CHUNKED "4\r\na\nb\n\r\n2\r\nc\n\r\n0\r\n\r\n", THEN_KEEP, 0}};
@@ -39,7 +38,6 @@ static void test_stream_brings_facts(void **state)
 	struct shk_kube_health health;
 	struct fixture_stream seen;
 
-	(void)state;
 	begin(&run, steps, 1);
 	shk_kube_health(run.kube, &health);
 	assert_false(health.kinds[SHK_KUBE_NODES].listed);
@@ -58,7 +56,7 @@ static void test_stream_brings_facts(void **state)
 	end(&run);
 }
 
-static void test_failures_are_told(void **state)
+static void test_failures_are_told(void **)
 {
 	static const struct server_step steps[] = {
 	    {"HTTP/1.1 429 No\r\nRetry-After: 7\r\nContent-Length: 2\r\n\r\n{}", THEN_KEEP, 0},
@@ -69,7 +67,6 @@ static void test_failures_are_told(void **state)
 	struct fixture_stream seen;
 	struct shk_kube_health health;
 
-	(void)state;
 	begin(&run, steps, 3);
 	fixture_want(SHK_KUBE_PODS, "/p", LONG_MS);
 	WAIT_FOR(fixture_stream(SHK_KUBE_PODS).ended == 1);
@@ -91,12 +88,11 @@ static void test_failures_are_told(void **state)
 	end(&run);
 }
 
-static void test_reflector_can_give_up(void **state)
+static void test_reflector_can_give_up(void **)
 {
 	static const struct server_step steps[] = {{CHUNKED "2\r\na\n\r\n", THEN_HANG, 0}};
 	struct run run;
 
-	(void)state;
 	begin(&run, steps, 1);
 	fixture_fail_feed("that is no list");
 	fixture_want(SHK_KUBE_NODES, "/n", LONG_MS);
@@ -105,12 +101,11 @@ static void test_reflector_can_give_up(void **state)
 	end(&run);
 }
 
-static void test_silence_ends_a_stream(void **state)
+static void test_silence_ends_a_stream(void **)
 {
 	static const struct server_step steps[] = {{CHUNKED "2\r\na\n\r\n", THEN_HANG, 0}};
 	struct run run;
 
-	(void)state;
 	begin(&run, steps, 1);
 	fixture_want(SHK_KUBE_NODES, "/n", 100);
 	WAIT_FOR(fixture_stream(SHK_KUBE_NODES).ended == 1);
@@ -136,7 +131,7 @@ static char *long_stream(size_t lines)
 
 /* Far more than fits between the two sockets: the server can't get rid of it while nothing is
  * read. */
-static void test_full_sink_stops_reading(void **state)
+static void test_full_sink_stops_reading(void **)
 {
 	const size_t lines = (size_t)16 << 10;
 	char *text = long_stream(lines);
@@ -145,7 +140,6 @@ static void test_full_sink_stops_reading(void **state)
 	size_t bytes;
 	size_t offers;
 
-	(void)state;
 	begin(&run, steps, 1);
 	fixture_accept_facts(false);
 	fixture_want(SHK_KUBE_PODS, "/p", LONG_MS);
@@ -165,13 +159,12 @@ static void test_full_sink_stops_reading(void **state)
 	free(text);
 }
 
-static void test_error_bodies_are_capped(void **state)
+static void test_error_bodies_are_capped(void **)
 {
 	char *text = long_stream(1000);
 	const struct server_step steps[] = {{text, THEN_CLOSE, 0}};
 	struct run run;
 
-	(void)state;
 	memcpy(text, "HTTP/1.1 500", 12);
 	begin(&run, steps, 1);
 	fixture_want(SHK_KUBE_PODS, "/p", LONG_MS);
@@ -183,12 +176,11 @@ static void test_error_bodies_are_capped(void **state)
 	free(text);
 }
 
-static void test_each_stream_has_a_connection(void **state)
+static void test_each_stream_has_a_connection(void **)
 {
 	static const struct server_step steps[] = {{CHUNKED "2\r\na\n\r\n", THEN_HANG, 0}};
 	struct run run;
 
-	(void)state;
 	begin(&run, steps, 1);
 	for (size_t i = 0; i < SHK_KUBE_KIND_COUNT; i++)
 		fixture_want((enum shk_kube_kind)i, "/x", LONG_MS);
@@ -199,12 +191,11 @@ static void test_each_stream_has_a_connection(void **state)
 }
 
 /* Another policy wants what this one passed over. */
-static void test_one_kind_is_listed_again(void **state)
+static void test_one_kind_is_listed_again(void **)
 {
 	static const struct server_step steps[] = {{CHUNKED "2\r\na\n\r\n", THEN_HANG, 0}};
 	struct run run;
 
-	(void)state;
 	begin(&run, steps, 1);
 	fixture_want(SHK_KUBE_SLICES, "/x", LONG_MS);
 	WAIT_FOR(fixture_facts() == 1);

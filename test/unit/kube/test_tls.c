@@ -85,9 +85,8 @@ static void *credentials_of(const struct party *party)
 	return credentials;
 }
 
-static int before_each(void **state)
+static int before_each(void **)
 {
-	(void)state;
 	fixture_reset();
 	return 0;
 }
@@ -121,13 +120,12 @@ static void check_bind(const struct party *server, const char *ca_pem, const cha
 	shk_kube_config_fini(&config);
 }
 
-static void test_server_is_verified(void **state)
+static void test_server_is_verified(void **)
 {
 	struct party ca = make_party("ca", "ca", NULL);
 	struct party other = make_party("other", "other", NULL);
 	struct party server = make_party("server", NULL, &ca);
 
-	(void)state;
 	check_bind(&server, ca.crt_pem, NULL, false, SHK_KUBE_OK);
 	check_bind(&server, other.crt_pem, NULL, false, SHK_KUBE_UNSENT);
 	check_bind(&server, NULL, NULL, true, SHK_KUBE_OK);
@@ -136,12 +134,11 @@ static void test_server_is_verified(void **state)
 	free_party(&ca);
 }
 
-static void test_name_is_verified(void **state)
+static void test_name_is_verified(void **)
 {
 	struct party ca = make_party("ca", "ca", NULL);
 	struct party server = make_party("server", "kube.example", &ca);
 
-	(void)state;
 	check_bind(&server, ca.crt_pem, NULL, false, SHK_KUBE_UNSENT);
 	check_bind(&server, ca.crt_pem, "kube.example", false, SHK_KUBE_OK);
 	check_bind(&server, ca.crt_pem, "kube2.example", false, SHK_KUBE_UNSENT);
@@ -169,7 +166,7 @@ static int note_client(gnutls_session_t session)
 	return 0;
 }
 
-static void test_client_certificate_is_shown(void **state)
+static void test_client_certificate_is_shown(void **)
 {
 	static const struct server_step steps[] = {{CREATED, THEN_KEEP, 0}};
 	struct party ca = make_party("ca", "ca", NULL);
@@ -182,7 +179,6 @@ static void test_client_certificate_is_shown(void **state)
 	struct server *server;
 	struct shk_kube *kube;
 
-	(void)state;
 	gnutls_certificate_set_verify_function(credentials, note_client);
 	server = server_start(steps, 1, credentials);
 	config.server =

@@ -184,12 +184,10 @@ int64_t raw_number(const char *path, const char *sql)
 	return number;
 }
 
-static int keep_trigger(void *context, int n, char **values, char **names)
+static int keep_trigger(void *context, int, char **values, char **)
 {
 	struct shk_buf *sql = context;
 
-	(void)n;
-	(void)names;
 	shk_buf_printf(&sql[0], "DROP TRIGGER %s;", values[0]);
 	shk_buf_printf(&sql[1], "%s;", values[1]);
 	return 0;

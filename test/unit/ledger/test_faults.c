@@ -376,11 +376,10 @@ static bool interrupt_at(unsigned nth)
 	return status != SHK_OK;
 }
 
-static void interrupted_anywhere(void **state)
+static void interrupted_anywhere(void **)
 {
 	unsigned runs = 0;
 
-	(void)state;
 	for (unsigned nth = 1; interrupt_at(nth); nth += fixture_stride(5) * (1 + nth / 100))
 		runs++;
 	print_message("%u interruptions\n", runs);

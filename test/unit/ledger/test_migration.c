@@ -8,7 +8,7 @@
 static const char *legacy_file; /* written by 63e0735 */
 
 /* Add a digest for each new migration. Never change one: ledgers have already run that SQL. */
-static void migrations_are_unchanged(void **state)
+static void migrations_are_unchanged(void **)
 {
 	static const char *const digests[] = {
 	    "777f86eaf3001acef65fd661140d0303b16ff1a9b114e66c381c8f94ba41c0a6",
@@ -24,7 +24,6 @@ static void migrations_are_unchanged(void **state)
 	    "8fed8e24b36aebd423184702db6585acb5b05c615c883df77c44ded90086d482",
 	};
 
-	(void)state;
 	assert_int_equal(shk_ledger_schema.version, sizeof digests / sizeof digests[0]);
 	for (size_t i = 0; i < sizeof digests / sizeof digests[0]; i++) {
 		struct shk_buf text = {0};

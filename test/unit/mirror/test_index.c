@@ -25,12 +25,11 @@ static const char *name_of(int i, char *buf, size_t size)
 	return buf;
 }
 
-static void finds_what_was_put(void **state)
+static void finds_what_was_put(void **)
 {
 	struct shk_index index = {0};
 	char buf[32];
 
-	(void)state;
 	assert_null(shk_index_get(&index, "pod-1"));
 	for (int i = 0; i < N; i++)
 		put(&index, name_of(i, buf, sizeof buf));
@@ -47,13 +46,12 @@ static void finds_what_was_put(void **state)
 	assert_int_equal(index.n, 0);
 }
 
-static void a_copy_keeps_what_it_had(void **state)
+static void a_copy_keeps_what_it_had(void **)
 {
 	struct shk_index index = {0};
 	struct shk_index copy;
 	char buf[32];
 
-	(void)state;
 	for (int i = 0; i < N; i++)
 		put(&index, name_of(i, buf, sizeof buf));
 	shk_index_copy(&copy, &index);
@@ -73,13 +71,12 @@ static void a_copy_keeps_what_it_had(void **state)
 	shk_index_fini(&copy);
 }
 
-static void replaces_by_key(void **state)
+static void replaces_by_key(void **)
 {
 	struct shk_index index = {0};
 	struct shk_index copy;
 	struct shk_object *first;
 
-	(void)state;
 	put(&index, "a");
 	first = shk_index_get(&index, "a");
 	shk_index_copy(&copy, &index);
@@ -95,7 +92,7 @@ static void replaces_by_key(void **state)
 }
 
 /* Against an array, through many random changes with copies held and dropped. */
-static void agrees_with_an_array(void **state)
+static void agrees_with_an_array(void **)
 {
 	struct shk_index index = {0};
 	struct shk_index held = {0};
@@ -104,7 +101,6 @@ static void agrees_with_an_array(void **state)
 	uint32_t seed = 1;
 	char buf[32];
 
-	(void)state;
 	for (int i = 0; i < 20000; i++) {
 		uint32_t at;
 
@@ -129,13 +125,12 @@ static void agrees_with_an_array(void **state)
 	shk_index_fini(&index);
 }
 
-static void lists_all(void **state)
+static void lists_all(void **)
 {
 	struct shk_index index = {0};
 	struct shk_arena arena;
 	struct shk_object **all;
 
-	(void)state;
 	shk_arena_init(&arena, 0);
 	put(&index, "a");
 	put(&index, "b");

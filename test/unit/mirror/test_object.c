@@ -34,12 +34,11 @@ static struct shk_pod_object *copy_of_text(void)
 	return copy;
 }
 
-static void a_copied_pod_has_all_that_it_asks_for(void **state)
+static void a_copied_pod_has_all_that_it_asks_for(void **)
 {
 	struct shk_pod_object *copy = copy_of_text();
 	const struct shk_placement *placement = copy->pod.placement;
 
-	(void)state;
 	assert_string_equal(shk_labels_get(&copy->pod.labels, "app"), "llm");
 	assert_string_equal(copy->pod.nominated_node, "n1");
 	assert_string_equal(placement->selector.items[0].key, "pool");
@@ -54,7 +53,7 @@ static void a_copied_pod_has_all_that_it_asks_for(void **state)
 	shk_object_unref(&copy->head);
 }
 
-static void a_bound_pod_asks_for_no_node(void **state)
+static void a_bound_pod_asks_for_no_node(void **)
 {
 	struct shk_pod_object *waiting = copy_of_text();
 	struct shk_pod_object *bound = shk_pod_object_bound(waiting, "n2");
@@ -62,7 +61,6 @@ static void a_bound_pod_asks_for_no_node(void **state)
 	assert_ptr_not_equal(bound->pod.group->key, waiting->pod.group->key);
 	assert_string_equal(bound->pod.group->key, "native/g");
 	assert_string_equal(bound->pod.group->name, "g");
-	(void)state;
 	assert_string_equal(bound->pod.node_name, "n2");
 	assert_null(bound->pod.nominated_node);
 	assert_null(bound->pod.placement);
@@ -75,13 +73,12 @@ static void a_bound_pod_asks_for_no_node(void **state)
 	shk_object_unref(&waiting->head);
 }
 
-static void a_copied_pod_owns_its_failure_to_start(void **state)
+static void a_copied_pod_owns_its_failure_to_start(void **)
 {
 	char reason[] = "ErrImagePull";
 	struct shk_pod_object *copy = shk_pod_object_new(
 	    &(struct shk_pod){.name = "p", .namespace_ = "v", .start_failure = reason});
 
-	(void)state;
 	memset(reason, 0, sizeof reason);
 	assert_string_equal(copy->pod.start_failure, "ErrImagePull");
 	shk_object_unref(&copy->head);
@@ -118,11 +115,10 @@ static void copy_and_release(const char *word)
 	shk_object_unref(&alloc_copy->head);
 }
 
-static void pods_and_allocations_share_and_release_strings(void **state)
+static void pods_and_allocations_share_and_release_strings(void **)
 {
 	char word[32];
 
-	(void)state;
 	for (int i = 0; i < 1000; i++) {
 		(void)snprintf(word, sizeof word, "word-%d", i);
 		copy_and_release(word);

@@ -92,9 +92,8 @@ static bool is_last_member(void)
 				       &shk_edition_pod(edition(), "p")->pod, NULL);
 }
 
-static void a_running_group_lacks_only_the_pending_members(void **state)
+static void a_running_group_lacks_only_the_pending_members(void **)
 {
-	(void)state;
 	PUT("p");
 	assert_string_equal(lacks(), "3");
 	assert_false(is_last_member());
@@ -110,9 +109,8 @@ static void a_running_group_lacks_only_the_pending_members(void **state)
 	assert_true(is_last_member());
 }
 
-static void a_job_s_success_counts_after_its_pod_is_deleted(void **state)
+static void a_job_s_success_counts_after_its_pod_is_deleted(void **)
 {
-	(void)state;
 	PUT("s", "job", SUCCEEDED);
 	PUT("t", "job", SUCCEEDED);
 	GONE("s", "job", SUCCEEDED);
@@ -123,9 +121,8 @@ static void a_job_s_success_counts_after_its_pod_is_deleted(void **state)
 	assert_true(is_last_member());
 }
 
-static void a_later_job_with_the_same_label_starts_whole(void **state)
+static void a_later_job_with_the_same_label_starts_whole(void **)
 {
-	(void)state;
 	PUT("s", "old", SUCCEEDED);
 	PUT("t", "old", SUCCEEDED);
 	GONE("t", "old", SUCCEEDED);
@@ -136,18 +133,16 @@ static void a_later_job_with_the_same_label_starts_whole(void **state)
 	assert_string_equal(lacks(), "2, started");
 }
 
-static void the_jobs_of_one_run_count_together(void **state)
+static void the_jobs_of_one_run_count_together(void **)
 {
-	(void)state;
 	PUT("s", "leader", SUCCEEDED);
 	PUT("f", "worker", .phase = "Failed");
 	PUT("p", "worker", .hour = 1);
 	assert_string_equal(lacks(), "1, started");
 }
 
-static void a_group_that_was_evicted_whole_starts_whole(void **state)
+static void a_group_that_was_evicted_whole_starts_whole(void **)
 {
-	(void)state;
 	PUT("r", "job", RUNNING);
 	PUT("r", "job", RUNNING, STOPPED);
 	PUT("p", "job");
@@ -158,17 +153,15 @@ static void a_group_that_was_evicted_whole_starts_whole(void **state)
 	assert_string_equal(lacks(), "3");
 }
 
-static void no_pod_of_a_stateful_set_is_a_success(void **state)
+static void no_pod_of_a_stateful_set_is_a_success(void **)
 {
-	(void)state;
 	PUT("s", "set", SUCCEEDED, .kind = "StatefulSet");
 	PUT("p", "set", .kind = "StatefulSet");
 	assert_string_equal(lacks(), "3");
 }
 
-static void a_kueue_group_is_over_when_all_have_succeeded(void **state)
+static void a_kueue_group_is_over_when_all_have_succeeded(void **)
 {
-	(void)state;
 	PUT("s", NULL, SUCCEEDED, BY_KUEUE);
 	PUT("t", NULL, SUCCEEDED, BY_KUEUE);
 	PUT("p", .meta = BY_KUEUE, .hour = 1);
@@ -177,9 +170,8 @@ static void a_kueue_group_is_over_when_all_have_succeeded(void **state)
 	assert_string_equal(lacks(), "3");
 }
 
-static void labelling_a_running_pod_starts_no_group(void **state)
+static void labelling_a_running_pod_starts_no_group(void **)
 {
-	(void)state;
 	PUT("r", "job", RUNNING, "");
 	PUT("r", "job", RUNNING);
 	PUT("r", "job", RUNNING);
@@ -201,9 +193,8 @@ static void finish_jobs(int from, int to)
 	}
 }
 
-static void only_the_successes_of_finished_jobs_are_forgotten(void **state)
+static void only_the_successes_of_finished_jobs_are_forgotten(void **)
 {
-	(void)state;
 	PUT("s", "job", SUCCEEDED);
 	GONE("s", "job", SUCCEEDED);
 	finish_jobs(0, 1500);
@@ -223,9 +214,8 @@ static struct shk_group_count count_now(void)
 	    shk_pod_group_size(&edition()->view, pod), (int64_t)edition()->unassigned.n);
 }
 
-static void a_size_is_inferred_once_no_member_appears(void **state)
+static void a_size_is_inferred_once_no_member_appears(void **)
 {
-	(void)state;
 	PUT("p", JOB_SET);
 	live->f.env.now_s += 2;
 	assert_true(count_now().is_forming);
@@ -238,9 +228,8 @@ static void a_size_is_inferred_once_no_member_appears(void **state)
 	assert_int_equal(count_now().n_missing, 2);
 }
 
-static void a_later_pod_is_a_member_only_in_place_of_a_lost_one(void **state)
+static void a_later_pod_is_a_member_only_in_place_of_a_lost_one(void **)
 {
-	(void)state;
 	PUT("a", JOB_SET);
 	PUT("b", JOB_SET);
 	PUT("a", RUNNING, JOB_SET);
@@ -254,9 +243,8 @@ static void a_later_pod_is_a_member_only_in_place_of_a_lost_one(void **state)
 	assert_true(count_now().has_started);
 }
 
-static void missing_members_are_given_up_30_s_after_the_last_change(void **state)
+static void missing_members_are_given_up_30_s_after_the_last_change(void **)
 {
-	(void)state;
 	PUT("p", .meta = BY_KUEUE);
 	live->f.env.now_s += 30;
 	assert_int_equal(count_now().n_missing, 3);

@@ -12,9 +12,8 @@
 static struct fixture f;
 static struct shk_arena arena;
 
-static int set_up(void **state)
+static int set_up(void **)
 {
-	(void)state;
 	fixture_init(&f);
 	fixture_cards(&f, "n", 8);
 	fixture_pod(&f, "v", "p1", "u1", GPU, 2, "\"nodeName\":\"n\"", "Running");
@@ -26,9 +25,8 @@ static int set_up(void **state)
 	return 0;
 }
 
-static int tear_down(void **state)
+static int tear_down(void **)
 {
-	(void)state;
 	shk_arena_fini(&arena);
 	fixture_fini(&f);
 	return 0;
@@ -47,12 +45,11 @@ static const char *subtenant_of(const struct shk_view *view, const char *user)
 	return shk_subtenant_short_name(shk_pod_identify(view, &pod, &arena).subtenant->name);
 }
 
-static void a_draft_changes_only_its_own_books(void **state)
+static void a_draft_changes_only_its_own_books(void **)
 {
 	struct shk_draft first;
 	struct shk_draft second;
 
-	(void)state;
 	shk_draft_begin(&first, fixture_view(&f), &arena);
 	shk_draft_release(&first, fixture_alloc(&f, "u1"));
 	shk_draft_begin(&second, &first.view, &arena);
@@ -62,12 +59,11 @@ static void a_draft_changes_only_its_own_books(void **state)
 	assert_int_equal(gpus(&second.view), 0);
 }
 
-static void a_kept_edition_counts_each_pod_once(void **state)
+static void a_kept_edition_counts_each_pod_once(void **)
 {
 	struct shk_edition *kept = shk_edition_keep(f.boot.state->current);
 	struct shk_edition *again = shk_edition_revive(kept);
 
-	(void)state;
 	assert_int_equal(gpus(&again->view), 2);
 	assert_int_equal(shk_books_tenant(&again->books, "lab")->spent.n_subtenants, 1);
 	shk_edition_unref(again);
@@ -94,14 +90,13 @@ static struct shk_edition *fill(int64_t now_s)
 	return shk_world_publish(&world, 0);
 }
 
-static void values_beyond_the_bound_share_one_subtenant_until_others_expire(void **state)
+static void values_beyond_the_bound_share_one_subtenant_until_others_expire(void **)
 {
 	struct shk_edition *full = fill(f.env.now_s + 1);
 	struct shk_edition *later;
 	struct shk_books *all;
 	struct shk_world world;
 
-	(void)state;
 	assert_string_equal(subtenant_of(&full->view, "new"), "_overflow");
 	assert_string_equal(subtenant_of(&full->view, "user-7"), "user-7");
 	assert_string_equal(subtenant_of(&full->view, "vip"), "vip");

@@ -140,9 +140,8 @@ static inline void run(const char *name, int gpus, const char *node)
 	put(name, gpus, node, "Running", "");
 }
 
-static inline struct shk_attempts attempts(void *context, const char *uid)
+static inline struct shk_attempts attempts(void *, const char *uid)
 {
-	(void)context;
 	return (struct shk_attempts){
 	    .nudged_ms = nudged_ms,
 	    .rejected_ms = !rejected || shk_str_equals(uid, rejected) ? rejected_ms : 1,

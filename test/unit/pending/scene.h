@@ -58,9 +58,8 @@ static inline const struct shk_entry *entry_of(const struct qsim_job *one)
 	return shk_pending_member(sim.plan, one->pods->pod.uid)->entry;
 }
 
-static inline int tear_down(void **state)
+static inline int tear_down(void **)
 {
-	(void)state;
 	qsim_fini(&sim);
 	return 0;
 }

@@ -17,9 +17,8 @@ static void pend_with(const char *name, int gpus, const char *spec)
 	put_with(name, gpus, "", "Pending", "", spec);
 }
 
-static void short_pods_fill_the_free_gpus_in_queue_order(void **state)
+static void short_pods_fill_the_free_gpus_in_queue_order(void **)
 {
-	(void)state;
 	reserve_n2();
 	pend("a1", 1);
 	pend_with("a2", 2, SHORT);
@@ -36,9 +35,8 @@ static void short_pods_fill_the_free_gpus_in_queue_order(void **state)
 	assert_int_equal(entry("a5")->backfill_deadline_s, 0);
 }
 
-static void the_grace_period_counts(void **state)
+static void the_grace_period_counts(void **)
 {
-	(void)state;
 	reserve_n2();
 	pend_with("a1", 1, DEADLINE(3871));
 	pend_with("a2", 1, DEADLINE(301) "\"terminationGracePeriodSeconds\":3600,");
@@ -51,9 +49,8 @@ static void the_grace_period_counts(void **state)
 	assert_string_equal(filter("a3", "n2"), "");
 }
 
-static void groups_and_pods_with_a_post_start_hook_do_not_backfill(void **state)
+static void groups_and_pods_with_a_post_start_hook_do_not_backfill(void **)
 {
-	(void)state;
 	reserve_n2();
 	put_with("a1", 1, "", "Pending", GROUP("2"), SHORT);
 	put_with("a2", 1, "", "Pending", GROUP("2"), SHORT);
@@ -64,9 +61,8 @@ static void groups_and_pods_with_a_post_start_hook_do_not_backfill(void **state)
 	assert_int_equal(entry("a3")->backfill_deadline_s, 0);
 }
 
-static void backfill_stops_when_only_short_pods_are_left(void **state)
+static void backfill_stops_when_only_short_pods_are_left(void **)
 {
-	(void)state;
 	reserve_n2();
 	put_with("a-3", 1, "n2", "Running", "", SHORT);
 	pend_with("a1", 1, SHORT);
@@ -80,9 +76,8 @@ static void backfill_stops_when_only_short_pods_are_left(void **state)
 	assert_int_equal(entry("a2")->backfill_deadline_s, 0);
 }
 
-static void a_group_lends_an_empty_node_while_it_waits_for_another(void **state)
+static void a_group_lends_an_empty_node_while_it_waits_for_another(void **)
 {
-	(void)state;
 	run("a-1", 1, "n1");
 	put("0v", 4, "", "Pending", GROUP("2"));
 	put("1v", 4, "", "Pending", GROUP("2"));
@@ -93,9 +88,8 @@ static void a_group_lends_an_empty_node_while_it_waits_for_another(void **state)
 	assert_string_equal(filter("a1", "n2"), "");
 }
 
-static void a_started_group_admits_no_backfill(void **state)
+static void a_started_group_admits_no_backfill(void **)
 {
-	(void)state;
 	put("v0", 4, "n1", "Running", GROUP("2"));
 	run("a-2", 1, "n2");
 	put("v1", 4, "", "Pending", GROUP("2"));
@@ -105,9 +99,8 @@ static void a_started_group_admits_no_backfill(void **state)
 	assert_string_equal(filter("a1", "n2"), "Queued");
 }
 
-static void short_pods_neither_move_a_reservation_nor_count_as_its_gain(void **state)
+static void short_pods_neither_move_a_reservation_nor_count_as_its_gain(void **)
 {
-	(void)state;
 	run("a-1", 2, "n1");
 	run("a-2", 1, "n2");
 	pend("v1", 4);
@@ -121,9 +114,8 @@ static void short_pods_neither_move_a_reservation_nor_count_as_its_gain(void **s
 	assert_string_equal(entry("v1")->reservation.nodes[0], "n1");
 }
 
-static void a_short_pod_takes_no_quota_that_its_tenant_keeps(void **state)
+static void a_short_pod_takes_no_quota_that_its_tenant_keeps(void **)
 {
-	(void)state;
 	fixture_apply(&live->f, TIGHT_LENDER, false, false);
 	reserve_n2();
 	pend_with("v2", 1, SHORT);

@@ -44,11 +44,10 @@ static bool has_turn(const struct qsim *sim, const struct qsim_job *job)
 	return shk_pending_member(sim->plan, job->pods->pod.uid)->turn != NULL;
 }
 
-static void like_claims_cost_one_search(void **state)
+static void like_claims_cost_one_search(void **)
 {
 	int64_t work[2];
 
-	(void)state;
 	for (int has_dra = 0; has_dra < 2; has_dra++) {
 		struct qsim sim;
 
@@ -61,12 +60,11 @@ static void like_claims_cost_one_search(void **state)
 	assert_in_range(work[1], 1, work[0] + work[0] / 10);
 }
 
-static void like_pods_evaluate_their_selector_once(void **state)
+static void like_pods_evaluate_their_selector_once(void **)
 {
 	const struct qsim_job *last = NULL;
 	struct qsim sim;
 
-	(void)state;
 	open_cluster(&sim, true);
 	for (int i = 0; i < 60; i++)
 		last = submit(&sim, 0, costly(&sim, 0, true));
@@ -75,12 +73,11 @@ static void like_pods_evaluate_their_selector_once(void **state)
 	qsim_fini(&sim);
 }
 
-static void different_selectors_delay_only_each_other(void **state)
+static void different_selectors_delay_only_each_other(void **)
 {
 	const struct qsim_job *jobs[42];
 	struct qsim sim;
 
-	(void)state;
 	open_cluster(&sim, true);
 	for (int i = 0; i < 40; i++)
 		jobs[i] = submit(&sim, 0, costly(&sim, i, true));
@@ -93,13 +90,12 @@ static void different_selectors_delay_only_each_other(void **state)
 	qsim_fini(&sim);
 }
 
-static void selectors_that_match_nothing_hide_no_later_pod(void **state)
+static void selectors_that_match_nothing_hide_no_later_pod(void **)
 {
 	const struct qsim_job *last = NULL;
 	struct qsim sim;
 	int n_plans = 0;
 
-	(void)state;
 	open_cluster(&sim, true);
 	(void)submit(&sim, 1, NULL);
 	for (int i = 0; i < 24; i++)

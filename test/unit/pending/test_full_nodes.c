@@ -57,9 +57,8 @@ static void check_plan(void)
 	assert_string_equal(entry("lender")->reservation.nodes[0], "n1");
 }
 
-static void the_queue_reserves_a_full_node(void **state)
+static void the_queue_reserves_a_full_node(void **)
 {
-	(void)state;
 	check_each_reason(check_plan);
 }
 
@@ -86,9 +85,8 @@ static void check_search(void)
 	expect_replacements();
 }
 
-static void reclaim_finds_victims_on_a_full_node(void **state)
+static void reclaim_finds_victims_on_a_full_node(void **)
 {
-	(void)state;
 	check_each_reason(check_search);
 }
 

@@ -114,9 +114,8 @@ static void assert_gated(char name, const char *cause)
 		fail_msg("\"%s\" lacks \"%s\"", text ? text : "", cause);
 }
 
-static void the_ceiling_is_filled_in_queue_order(void **state)
+static void the_ceiling_is_filled_in_queue_order(void **)
 {
-	(void)state;
 	apply(GPUS("4"));
 	PUT('r', .node = "n1");
 	PUT('a', .count = 3);
@@ -129,17 +128,15 @@ static void the_ceiling_is_filled_in_queue_order(void **state)
 			  "the pod needs 3");
 }
 
-static void free_gpus_play_no_part(void **state)
+static void free_gpus_play_no_part(void **)
 {
-	(void)state;
 	apply(GPUS("100"));
 	PUT('a', .count = 64);
 	assert_string_equal(allowed(), "a");
 }
 
-static void ungated_pending_pods_count(void **state)
+static void ungated_pending_pods_count(void **)
 {
-	(void)state;
 	apply(GPUS("2"));
 	PUT('u', .count = 2, .is_ungated = true);
 	PUT('a', .priority = 9);
@@ -165,9 +162,8 @@ static void set_depth(int64_t depth)
 	shk_edition_unref(old);
 }
 
-static void the_depth_holds_only_pods_behind_others_like_them(void **state)
+static void the_depth_holds_only_pods_behind_others_like_them(void **)
 {
-	(void)state;
 	apply(GPUS("100"));
 	set_depth(2);
 	PUT('r', .count = 4, .node = "n1");
@@ -183,9 +179,8 @@ static void the_depth_holds_only_pods_behind_others_like_them(void **state)
 	assert_gated('b', "queue.gateDepth");
 }
 
-static void the_depth_holds_no_pod_that_could_start(void **state)
+static void the_depth_holds_no_pod_that_could_start(void **)
 {
-	(void)state;
 	apply(GPUS("100"));
 	set_depth(1);
 	PUT('r', .count = 4, .node = "n1");
@@ -195,9 +190,8 @@ static void the_depth_holds_no_pod_that_could_start(void **state)
 	assert_string_equal(allowed(), "abc");
 }
 
-static void the_depth_holds_no_pod_within_its_guarantee(void **state)
+static void the_depth_holds_no_pod_within_its_guarantee(void **)
 {
-	(void)state;
 	apply(VISION("quota: {gpuEquivalents: {guaranteed: \"11\", ceiling: \"20\"}}"));
 	set_depth(1);
 	PUT('r', .count = 4, .node = "n1");
@@ -207,9 +201,8 @@ static void the_depth_holds_no_pod_within_its_guarantee(void **state)
 	assert_string_equal(allowed(), "abc");
 }
 
-static void a_pod_that_cannot_run_holds_back_none_that_could_start(void **state)
+static void a_pod_that_cannot_run_holds_back_none_that_could_start(void **)
 {
-	(void)state;
 	apply(GPUS("2"));
 	PUT('u', .count = 2, .is_ungated = true, .spec = IN_LAB);
 	PUT('a', .spec = IN_LAB);
@@ -220,9 +213,8 @@ static void a_pod_that_cannot_run_holds_back_none_that_could_start(void **state)
 	assert_gated('a', "The largest ungated Pending pod is v/u");
 }
 
-static void a_group_that_cannot_run_whole_holds_back_no_pod(void **state)
+static void a_group_that_cannot_run_whole_holds_back_no_pod(void **)
 {
-	(void)state;
 	apply(GPUS("9"));
 	PUT('u', .count = 3, .meta = GROUP("3"), .is_ungated = true);
 	PUT('v', .count = 3, .meta = GROUP("3"), .is_ungated = true);
@@ -235,9 +227,8 @@ static void a_group_that_cannot_run_whole_holds_back_no_pod(void **state)
 	assert_string_equal(allowed(), "a");
 }
 
-static void unlike_members_that_never_fit_together_hold_back_no_pod(void **state)
+static void unlike_members_that_never_fit_together_hold_back_no_pod(void **)
 {
-	(void)state;
 	apply(GPUS("9"));
 	PUT('u', .count = 3, .meta = GROUP("3"), .is_ungated = true);
 	PUT('v', .count = 3, .meta = GROUP("3"), .is_ungated = true);
@@ -246,9 +237,8 @@ static void unlike_members_that_never_fit_together_hold_back_no_pod(void **state
 	assert_string_equal(allowed(), "a");
 }
 
-static void pods_that_pass_one_that_cannot_run_need_gpus_of_their_own(void **state)
+static void pods_that_pass_one_that_cannot_run_need_gpus_of_their_own(void **)
 {
-	(void)state;
 	apply(GPUS("100"));
 	PUT('r', .count = 2, .node = "n1");
 	PUT('s', .count = 4, .node = "n2");
@@ -263,7 +253,7 @@ static void pods_that_pass_one_that_cannot_run_need_gpus_of_their_own(void **sta
 }
 
 /* The cluster has two nodes of four GPUs, and one time-sliced GPU. */
-static void a_borrower_stays_gated_for_kept_gpus(void **state)
+static void a_borrower_stays_gated_for_kept_gpus(void **)
 {
 	static const struct {
 		const char *guarantee;
@@ -280,7 +270,6 @@ static void a_borrower_stays_gated_for_kept_gpus(void **state)
 	    {"nvidia.com/mig-1g.10gb: {guaranteed: 7}", 16, "a"},
 	};
 
-	(void)state;
 	for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
 		print_message("case %zu\n", i);
 		apply(shk_arena_printf(&arena, GPUS("100") OWNER("%s"), cases[i].guarantee));
@@ -291,9 +280,8 @@ static void a_borrower_stays_gated_for_kept_gpus(void **state)
 	}
 }
 
-static void kept_gpus_hold_no_pod_within_its_guarantee(void **state)
+static void kept_gpus_hold_no_pod_within_its_guarantee(void **)
 {
-	(void)state;
 	apply(VISION("quota: {gpuEquivalents: {guaranteed: 2, ceiling: 8}}")
 		  OWNER("gpuEquivalents: {guaranteed: 100}"));
 	PUT('a', .count = 2);
@@ -301,9 +289,8 @@ static void kept_gpus_hold_no_pod_within_its_guarantee(void **state)
 	assert_string_equal(allowed(), "a");
 }
 
-static void kept_gpus_hold_no_pod_that_could_preempt(void **state)
+static void kept_gpus_hold_no_pod_that_could_preempt(void **)
 {
-	(void)state;
 	apply(GPUS("100") OWNER("gpuEquivalents: {guaranteed: 8}"));
 	PUT('r', .node = "n1");
 	PUT('a');
@@ -311,9 +298,8 @@ static void kept_gpus_hold_no_pod_that_could_preempt(void **state)
 	assert_string_equal(allowed(), "b");
 }
 
-static void a_spent_budget_keeps_the_gate(void **state)
+static void a_spent_budget_keeps_the_gate(void **)
 {
-	(void)state;
 	apply(VISION("budget: {gpuHours: \"1\", period: month}"));
 	PUT('r', .count = 4, .node = "n1");
 	PUT('a');
@@ -323,9 +309,8 @@ static void a_spent_budget_keeps_the_gate(void **state)
 	assert_gated('a', "has spent its gpuHours budget");
 }
 
-static void a_suspension_keeps_the_gate_on_gpu_pods(void **state)
+static void a_suspension_keeps_the_gate_on_gpu_pods(void **)
 {
-	(void)state;
 	apply(VISION("suspended: true"));
 	PUT('a');
 	PUT('b', .resource = "cpu");
@@ -333,9 +318,8 @@ static void a_suspension_keeps_the_gate_on_gpu_pods(void **state)
 	assert_gated('a', "tenant vision is suspended");
 }
 
-static void a_mig_slice_counts_as_its_fraction(void **state)
+static void a_mig_slice_counts_as_its_fraction(void **)
 {
-	(void)state;
 	apply(GPUS("1"));
 	PUT('a', .resource = "nvidia.com/mig-3g.40gb", .count = 2);
 	PUT('b', .resource = "nvidia.com/mig-2g.20gb");
@@ -344,9 +328,8 @@ static void a_mig_slice_counts_as_its_fraction(void **state)
 	assert_string_equal(allowed(), "ac");
 }
 
-static void a_replica_counts_as_on_the_node_that_offers_it(void **state)
+static void a_replica_counts_as_on_the_node_that_offers_it(void **)
 {
-	(void)state;
 	apply(GPUS("1"));
 	PUT('a', .resource = SHARED, .count = 3);
 	PUT('b', .resource = SHARED);
@@ -354,9 +337,8 @@ static void a_replica_counts_as_on_the_node_that_offers_it(void **state)
 	assert_string_equal(allowed(), "ab");
 }
 
-static void each_victim_lets_one_preemptor_pass(void **state)
+static void each_victim_lets_one_preemptor_pass(void **)
 {
-	(void)state;
 	apply(GPUS("2"));
 	PUT('r', .node = "n1", .priority = 1);
 	PUT('s', .node = "n1", .priority = 5);
@@ -367,9 +349,8 @@ static void each_victim_lets_one_preemptor_pass(void **state)
 	assert_string_equal(allowed(), "c");
 }
 
-static void a_pool_ceiling_holds_pods_that_can_only_run_there(void **state)
+static void a_pool_ceiling_holds_pods_that_can_only_run_there(void **)
 {
-	(void)state;
 	apply("apiVersion: shikiri.dev/v1\nkind: NodePool\nmetadata: {name: lab}\n"
 	      "spec: {nodeSelector: {matchLabels: {owner: lab}}}\n---\n" CEILING(
 		  "gpuEquivalents@lab", "1"));
@@ -382,9 +363,8 @@ static void a_pool_ceiling_holds_pods_that_can_only_run_there(void **state)
 	assert_gated('c', "ceiling of 1 gpuEquivalents@lab");
 }
 
-static void a_group_is_ungated_whole(void **state)
+static void a_group_is_ungated_whole(void **)
 {
-	(void)state;
 	apply(GPUS("2"));
 	PUT('a', .meta = GROUP("3"));
 	PUT('b', .meta = GROUP("3"));
@@ -400,18 +380,16 @@ static void a_group_is_ungated_whole(void **state)
 	assert_string_equal(allowed(), "abcd");
 }
 
-static void groups_of_one_are_single_pods(void **state)
+static void groups_of_one_are_single_pods(void **)
 {
-	(void)state;
 	apply(GPUS("2"));
 	PUT('a', .meta = GROUP("1"), .count = 3);
 	PUT('b', .meta = GROUP("1"));
 	assert_string_equal(allowed(), "b");
 }
 
-static void a_partly_ungated_group_goes_first(void **state)
+static void a_partly_ungated_group_goes_first(void **)
 {
-	(void)state;
 	apply(GPUS("2"));
 	PUT('a', .priority = 9);
 	PUT('b', .meta = GROUP("2"), .is_ungated = true);
@@ -419,9 +397,8 @@ static void a_partly_ungated_group_goes_first(void **state)
 	assert_string_equal(allowed(), "c");
 }
 
-static void a_group_has_the_priority_of_its_lowest_member(void **state)
+static void a_group_has_the_priority_of_its_lowest_member(void **)
 {
-	(void)state;
 	apply(GPUS("2"));
 	PUT('a', .meta = GROUP("2"), .priority = 9);
 	PUT('b', .meta = GROUP("2"));
@@ -429,9 +406,8 @@ static void a_group_has_the_priority_of_its_lowest_member(void **state)
 	assert_string_equal(allowed(), "c");
 }
 
-static void a_succeeded_member_counts_while_another_runs(void **state)
+static void a_succeeded_member_counts_while_another_runs(void **)
 {
-	(void)state;
 	PUT('s', .meta = GROUP("3"), .node = "n1", .phase = "Succeeded");
 	PUT('a', .meta = GROUP("3"));
 	PUT('b', .meta = GROUP("3"));
@@ -440,9 +416,8 @@ static void a_succeeded_member_counts_while_another_runs(void **state)
 	assert_string_equal(allowed(), "a");
 }
 
-static void a_succeeded_member_of_a_job_always_counts(void **state)
+static void a_succeeded_member_of_a_job_always_counts(void **)
 {
-	(void)state;
 	PUT('s', .meta = JOB("2"), .node = "n1", .phase = "Succeeded");
 	PUT('a', .meta = JOB("2"));
 	assert_string_equal(allowed(), "a");

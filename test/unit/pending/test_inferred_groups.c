@@ -220,34 +220,29 @@ static int compare_all(struct job job)
 	return tally.n_later;
 }
 
-static void a_small_job_delays_no_other_pod(void **state)
+static void a_small_job_delays_no_other_pod(void **)
 {
-	(void)state;
 	assert_int_equal(compare_all((struct job){.meta = JOB_SET, .n_pods = 2, .gpus = 1}), 0);
 }
 
-static void a_job_that_lacks_room_delays_no_other_pod(void **state)
+static void a_job_that_lacks_room_delays_no_other_pod(void **)
 {
-	(void)state;
 	assert_int_equal(compare_all((struct job){.meta = JOB_SET, .n_pods = 2, .gpus = 2}), 0);
 }
 
-static void a_job_that_could_never_fit_delays_no_other_pod(void **state)
+static void a_job_that_could_never_fit_delays_no_other_pod(void **)
 {
-	(void)state;
 	assert_int_equal(compare_all((struct job){.meta = JOB_SET, .n_pods = 3, .gpus = 3}), 0);
 }
 
-static void a_job_that_keeps_growing_delays_no_other_pod(void **state)
+static void a_job_that_keeps_growing_delays_no_other_pod(void **)
 {
-	(void)state;
 	assert_int_equal(
 	    compare_all((struct job){.meta = JOB_SET, .n_pods = 4, .gpus = 1, .pause_s = 2}), 0);
 }
 
-static void an_incomplete_replica_delays_no_other_pod(void **state)
+static void an_incomplete_replica_delays_no_other_pod(void **)
 {
-	(void)state;
 	assert_int_equal(
 	    compare_all((struct job){.meta = REPLICA_OF_THREE, .n_pods = 2, .gpus = 2}), 0);
 }

@@ -6,34 +6,31 @@
 
 #include <cmocka.h>
 
-static void an_eviction_counts_for_a_minute(void **state)
+static void an_eviction_counts_for_a_minute(void **)
 {
 	struct shk_limiter limiter = {0};
 
-	(void)state;
 	shk_limiter_add(&limiter, 2, 5999);
 	assert_true(shk_limiter_allows(&limiter, 3, 0, 5999));
 	assert_false(shk_limiter_allows(&limiter, 2, 0, 65999));
 	assert_true(shk_limiter_allows(&limiter, 1, 0, 66000));
 }
 
-static void started_evictions_count_and_zero_allows_none(void **state)
+static void started_evictions_count_and_zero_allows_none(void **)
 {
 	const struct shk_limiter limiter = {0};
 
-	(void)state;
 	assert_true(shk_limiter_allows(&limiter, 2, 1, 0));
 	assert_false(shk_limiter_allows(&limiter, 2, 2, 0));
 	assert_false(shk_limiter_allows(&limiter, 0, 0, 0));
 }
 
-static void no_minute_has_more_than_the_limit(void **state)
+static void no_minute_has_more_than_the_limit(void **)
 {
 	struct shk_limiter limiter = {0};
 	int64_t evicted_ms[64];
 	size_t n = 0;
 
-	(void)state;
 	for (int64_t now_ms = 0; now_ms < 600000; now_ms += 300) {
 		if (!shk_limiter_allows(&limiter, 6, 0, now_ms))
 			continue;

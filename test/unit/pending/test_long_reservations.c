@@ -30,7 +30,7 @@ static bool gets_turn(struct qsim_request request)
 }
 
 /* The owner has borrowed, so it is last by fair share. Only the first node has free GPUs. */
-static int set_up(void **state)
+static int set_up(void **)
 {
 	const struct qsim_tenant tenants[] = {
 	    [OWNER] = {.guaranteed = 10, .lendable = 10},
@@ -38,7 +38,6 @@ static int set_up(void **state)
 	    [FILLER] = {.guaranteed = 99, .lendable = 99},
 	    [GUEST] = {.quota = "gpuEquivalents: {ceiling: 99}", .owns_first_rack = true}};
 
-	(void)state;
 	qsim_init(&sim, NULL, tenants, TENANT_COUNT);
 	qsim_add_nodes(&sim, 3, QSIM_WHOLE, 8);
 	job = start(ONE(OWNER, 8), RESERVED);
@@ -62,9 +61,8 @@ static void reserve(struct qsim_request request, int64_t n_free_elsewhere)
 
 /* --- the order -------------------------------------------------------------------------------- */
 
-static void it_then_precedes_guaranteed_pods_of_its_priority(void **state)
+static void it_then_precedes_guaranteed_pods_of_its_priority(void **)
 {
-	(void)state;
 	reserve(ONE(OWNER, 8), 0);
 	assert_true(gets_turn(ONE(RIVAL, 1)));
 	assert_int_equal(probe(ONE(RIVAL, 1)).position, 1);
@@ -74,11 +72,10 @@ static void it_then_precedes_guaranteed_pods_of_its_priority(void **state)
 	assert_true(gets_turn(RANKED(RIVAL, 1, 1)));
 }
 
-static void its_tenants_other_entries_gain_nothing(void **state)
+static void its_tenants_other_entries_gain_nothing(void **)
 {
 	const struct qsim_job *older = submit(POD(OWNER, 8, .n_pods = 2));
 
-	(void)state;
 	reserve(ONE(OWNER, 8), 0);
 	replan(1000);
 	assert_false(entry_of(older)->is_entitled);
@@ -90,9 +87,8 @@ static void its_tenants_other_entries_gain_nothing(void **state)
 	assert_int_equal(probe(RANKED(RIVAL, 1, 1)).position, 1);
 }
 
-static void it_precedes_nobody_while_it_reserves_nothing(void **state)
+static void it_precedes_nobody_while_it_reserves_nothing(void **)
 {
-	(void)state;
 	reserve(ONE(OWNER, 8), 0);
 	qsim_cordon(&sim, &sim.nodes[ELSEWHERE], true);
 	qsim_cordon(&sim, &sim.nodes[THIRD], true);
@@ -114,9 +110,8 @@ static void enter(int64_t n)
 	(void)start(ONE(RIVAL, n), RESERVED);
 }
 
-static void borrowers_leave_as_many_gpus_as_have_entered(void **state)
+static void borrowers_leave_as_many_gpus_as_have_entered(void **)
 {
-	(void)state;
 	reserve(ONE(OWNER, 8), 3);
 	enter(1);
 	assert_int_equal(count_yielded(), 1);
@@ -131,9 +126,8 @@ static void borrowers_leave_as_many_gpus_as_have_entered(void **state)
 	assert_true(gets_turn(RANKED(RIVAL, 3, -1)));
 }
 
-static void a_pod_counts_only_if_it_entered_late_and_not_for_long(void **state)
+static void a_pod_counts_only_if_it_entered_late_and_not_for_long(void **)
 {
-	(void)state;
 	reserve(ONE(OWNER, 8), 2);
 	(void)start(ONE(RIVAL, 1), RESERVED);
 	enter(1);
@@ -145,9 +139,8 @@ static void a_pod_counts_only_if_it_entered_late_and_not_for_long(void **state)
 	assert_true(gets_turn(ONE(GUEST, 2)));
 }
 
-static void a_pod_that_was_there_before_the_reservation_has_not_entered(void **state)
+static void a_pod_that_was_there_before_the_reservation_has_not_entered(void **)
 {
-	(void)state;
 	(void)start(ONE(FILLER, 7), ELSEWHERE);
 	for (size_t i = 0; i < sim.n_nodes; i++)
 		qsim_cordon(&sim, &sim.nodes[i], true);
@@ -162,9 +155,8 @@ static void a_pod_that_was_there_before_the_reservation_has_not_entered(void **s
 	assert_int_equal(count_yielded(), 1);
 }
 
-static void only_other_tenants_guaranteed_pods_count(void **state)
+static void only_other_tenants_guaranteed_pods_count(void **)
 {
-	(void)state;
 	reserve(ONE(OWNER, 8), 2);
 	replan(2000);
 	(void)start(ONE(OWNER, 1), RESERVED);
@@ -172,9 +164,8 @@ static void only_other_tenants_guaranteed_pods_count(void **state)
 	assert_true(gets_turn(ONE(GUEST, 2)));
 }
 
-static void borrowers_leave_no_more_than_the_reservation_lacks(void **state)
+static void borrowers_leave_no_more_than_the_reservation_lacks(void **)
 {
-	(void)state;
 	reserve(ONE(OWNER, 6), 2);
 	enter(2);
 	assert_int_equal(count_yielded(), 2);
@@ -183,19 +174,17 @@ static void borrowers_leave_no_more_than_the_reservation_lacks(void **state)
 	assert_int_equal(count_yielded(), 1);
 }
 
-static void a_pod_counts_once_for_all_members_on_its_node(void **state)
+static void a_pod_counts_once_for_all_members_on_its_node(void **)
 {
-	(void)state;
 	reserve(POD(OWNER, 2, .n_pods = 4, .topology = "kubernetes.io/hostname"), 3);
 	enter(1);
 	assert_int_equal(count_yielded(), 1);
 }
 
-static void borrowers_may_take_other_devices(void **state)
+static void borrowers_may_take_other_devices(void **)
 {
 	const char *const other = "NVIDIA-A100-SXM4-80GB";
 
-	(void)state;
 	reserve(ONE(OWNER, 8), 1);
 	enter(1);
 	qsim_add_nodes(&sim, 1, QSIM_MIG, 4);
@@ -212,9 +201,8 @@ static void borrowers_may_take_other_devices(void **state)
 	assert_int_equal(count_yielded(), 1);
 }
 
-static void each_borrower_gets_its_own_cause(void **state)
+static void each_borrower_gets_its_own_cause(void **)
 {
-	(void)state;
 	reserve(ONE(OWNER, 8), 1);
 	enter(1);
 	assert_true(entry_of(submit(ONE(GUEST, 1)))->is_behind_yield);
@@ -222,11 +210,10 @@ static void each_borrower_gets_its_own_cause(void **state)
 	assert_false(probe(POD(GUEST, 1, .n_pods = 2)).is_behind_yield);
 }
 
-static void filter_holds_a_borrower_back_too(void **state)
+static void filter_holds_a_borrower_back_too(void **)
 {
 	const struct qsim_job *borrower;
 
-	(void)state;
 	reserve(ONE(OWNER, 8), 1);
 	enter(1);
 	borrower = submit(ONE(GUEST, 1));
@@ -235,7 +222,7 @@ static void filter_holds_a_borrower_back_too(void **state)
 	assert_int_equal(borrower->started_ms, 0);
 }
 
-static void no_pod_is_evicted_for_a_yielded_gpu(void **state)
+static void no_pod_is_evicted_for_a_yielded_gpu(void **)
 {
 	struct shk_reclaim_input reclaim = {.round = 1};
 	struct shk_map *maps[] = {&reclaim.served, &reclaim.victims, &reclaim.spared,
@@ -244,7 +231,6 @@ static void no_pod_is_evicted_for_a_yielded_gpu(void **state)
 	struct shk_pending_plan *plan;
 	struct shk_moment moment;
 
-	(void)state;
 	for (size_t i = 0; i < sizeof maps / sizeof(void *); i++)
 		shk_map_init(maps[i], &sim.arena, 0);
 	for (int i = 0; i < 2; i++)
@@ -276,9 +262,8 @@ static void assert_moves_after(int64_t after_ms)
 	assert_string_not_equal(entry_of(job)->reservation.nodes[0], node);
 }
 
-static void it_waits_as_long_again_as_it_has_gained_since_its_move(void **state)
+static void it_waits_as_long_again_as_it_has_gained_since_its_move(void **)
 {
-	(void)state;
 	reserve(ONE(OWNER, 8), 0);
 	end(residents[1], HOURS(4) + 1000);
 	(void)start(ONE(RIVAL, 1), RESERVED);
@@ -286,27 +271,24 @@ static void it_waits_as_long_again_as_it_has_gained_since_its_move(void **state)
 	assert_moves_after(HOURS(6));
 }
 
-static void it_does_not_wait_longer_for_a_pod_that_may_never_end(void **state)
+static void it_does_not_wait_longer_for_a_pod_that_may_never_end(void **)
 {
-	(void)state;
 	(void)start(POD(FILLER, 1, .n_pods = 1, .owner = "VirtualMachineInstance"), RESERVED);
 	reserve(ONE(OWNER, 8), 0);
 	end(residents[1], HOURS(4));
 	assert_moves_after(HOURS(6));
 }
 
-static void winning_a_gpu_back_adds_no_patience(void **state)
+static void winning_a_gpu_back_adds_no_patience(void **)
 {
-	(void)state;
 	reserve(ONE(OWNER, 8), 0);
 	for (int i = 0; i < 3; i++)
 		end(start(ONE(RIVAL, 1), RESERVED), HOURS(4));
 	assert_moves_after(HOURS(6));
 }
 
-static void its_patience_does_not_follow_it_to_a_fuller_node(void **state)
+static void its_patience_does_not_follow_it_to_a_fuller_node(void **)
 {
-	(void)state;
 	reserve(ONE(OWNER, 8), 0);
 	end(residents[1], HOURS(4));
 	qsim_cordon(&sim, &sim.nodes[RESERVED], true);
@@ -314,20 +296,18 @@ static void its_patience_does_not_follow_it_to_a_fuller_node(void **state)
 	assert_moves_after(HOURS(6));
 }
 
-static void its_patience_follows_it_to_an_emptier_node(void **state)
+static void its_patience_follows_it_to_an_emptier_node(void **)
 {
 	struct qsim_job *large = start(ONE(FILLER, 7), ELSEWHERE);
 
-	(void)state;
 	reserve(ONE(OWNER, 8), 7);
 	end(large, HOURS(4) + 1000);
 	assert_string_equal(entry_of(job)->reservation.nodes[0], sim.nodes[ELSEWHERE].name);
 	assert_moves_after(HOURS(10));
 }
 
-static void a_borrower_does_not_wait_longer(void **state)
+static void a_borrower_does_not_wait_longer(void **)
 {
-	(void)state;
 	for (int i = 0; i < 8; i++)
 		(void)start(ONE(FILLER, 1), ELSEWHERE);
 	qsim_cordon(&sim, &sim.nodes[THIRD], true);
@@ -369,11 +349,10 @@ static bool is_deferred(struct qsim_request request)
 	return shk_pending_defers(sim.plan, one->pods->pod.uid);
 }
 
-static void it_keeps_its_guarantee_during_another_pods_turn(void **state)
+static void it_keeps_its_guarantee_during_another_pods_turn(void **)
 {
 	const struct qsim_request small = POD(OWNER, 1, .n_pods = 1, .duration_ms = HOURS(1));
 
-	(void)state;
 	reserve(ONE(OWNER, 8), 3);
 	(void)submit_nominated(small, ELSEWHERE);
 	assert_false(is_deferred(small));
@@ -407,25 +386,22 @@ static void assert_turn_keeps_other_model(const char *quota)
 	assert_int_equal(entry_of(job)->reservation.n, 1);
 }
 
-static void that_turn_still_keeps_its_guarantee_of_another_model(void **state)
+static void that_turn_still_keeps_its_guarantee_of_another_model(void **)
 {
-	(void)state;
 	assert_turn_keeps_other_model(
 	    "nvidia.com/gpu/H100: {guaranteed: 8, lendable: 8}, " ONE_A100);
 }
 
-static void later_pods_also_borrow_during_that_turn_if_the_job_borrows(void **state)
+static void later_pods_also_borrow_during_that_turn_if_the_job_borrows(void **)
 {
-	(void)state;
 	assert_turn_keeps_other_model("nvidia.com/gpu/H100: {ceiling: 8}, " ONE_A100);
 }
 
 /* The later pod waits for its victims, and then another tenant takes the job's reservation. */
-static void a_later_waiting_pod_does_not_replace_it_as_the_keeper(void **state)
+static void a_later_waiting_pod_does_not_replace_it_as_the_keeper(void **)
 {
 	struct qsim_job *later;
 
-	(void)state;
 	(void)start(ONE(FILLER, 4), RESERVED);
 	reserve(ONE(OWNER, 8), 0);
 	later = submit(ONE(OWNER, 2));

@@ -9,9 +9,8 @@
 	    "vision", "{namespaces: [v], quota: {gpuEquivalents@lab: {guaranteed: " gpus           \
 		      ", lendable: " gpus "}}}")
 
-static void with_room_for_everybody_nothing_is_withheld(void **state)
+static void with_room_for_everybody_nothing_is_withheld(void **)
 {
-	(void)state;
 	pend("a1", 3);
 	pend("a2", 1);
 	pend("v1", 1);
@@ -21,9 +20,8 @@ static void with_room_for_everybody_nothing_is_withheld(void **state)
 	assert_true(entry("v1")->members[0].needs_nudge);
 }
 
-static void a_freed_gpu_is_the_lenders_from_the_first_moment(void **state)
+static void a_freed_gpu_is_the_lenders_from_the_first_moment(void **)
 {
-	(void)state;
 	run("a-1", 4, "n1");
 	run("a-2", 3, "n2");
 	run("a-3", 1, "n2");
@@ -38,12 +36,11 @@ static void a_freed_gpu_is_the_lenders_from_the_first_moment(void **state)
 	assert_string_equal(filter("v1", "n2"), "");
 }
 
-static void borrowers_share_by_weight(void **state)
+static void borrowers_share_by_weight(void **)
 {
 	int n_turns[2] = {0, 0};
 	char name[16];
 
-	(void)state;
 	fixture_apply(&live->f, TENANT("vision", "{namespaces: [v], weight: \"3\"}"), false, false);
 	for (int i = 0; i < 30; i++) {
 		(void)snprintf(name, sizeof name, "%c%d", i < 20 ? 'a' : 'v', i);
@@ -57,9 +54,8 @@ static void borrowers_share_by_weight(void **state)
 	assert_int_equal(n_turns[1], 6);
 }
 
-static void a_reservation_takes_the_closest_node_and_moves_if_stuck(void **state)
+static void a_reservation_takes_the_closest_node_and_moves_if_stuck(void **)
 {
-	(void)state;
 	run("a-1", 3, "n1");
 	run("a-2", 2, "n2");
 	pend("v1", 4);
@@ -76,9 +72,8 @@ static void a_reservation_takes_the_closest_node_and_moves_if_stuck(void **state
 	assert_string_equal(filter("a1", "n2"), "");
 }
 
-static void a_borrower_reserves_the_node_that_should_drain_soonest(void **state)
+static void a_borrower_reserves_the_node_that_should_drain_soonest(void **)
 {
-	(void)state;
 	run("a-1", 3, "n1");
 	run("a-2", 1, "n2");
 	run("a-3", 1, "n2");
@@ -90,9 +85,8 @@ static void a_borrower_reserves_the_node_that_should_drain_soonest(void **state)
 }
 
 /* Both tenants are within their guarantee, and 0v is first by its name. */
-static void a_reservation_yields_to_other_guarantees_for_a_while(void **state)
+static void a_reservation_yields_to_other_guarantees_for_a_while(void **)
 {
-	(void)state;
 	fixture_apply(&live->f,
 		      TENANT("audio",
 			     "{namespaces: [a], quota: {gpuEquivalents: {guaranteed: \"6\", "
@@ -125,9 +119,8 @@ static bool is_planned_on(const struct shk_entry *group, const char *node)
 }
 
 /* The group may pass the reservation of n1, and would then be in one zone. */
-static void a_group_takes_no_reserved_node_for_a_narrower_domain(void **state)
+static void a_group_takes_no_reserved_node_for_a_narrower_domain(void **)
 {
-	(void)state;
 	fixture_apply(&live->f, AUDIO("{guaranteed: 9, lendable: 9}"), false, false);
 	live_node(live, "n1", ZONE("z1"), 4);
 	live_node(live, "n2", ZONE("z1"), 3);
@@ -146,9 +139,8 @@ static void a_group_takes_no_reserved_node_for_a_narrower_domain(void **state)
 	assert_true(is_planned_on(entry("a1"), "n1"));
 }
 
-static void a_borrower_reserves_only_while_nobody_else_does(void **state)
+static void a_borrower_reserves_only_while_nobody_else_does(void **)
 {
-	(void)state;
 	run("a-1", 3, "n1");
 	run("a-2", 3, "n2");
 	pend("a1", 4);
@@ -158,9 +150,8 @@ static void a_borrower_reserves_only_while_nobody_else_does(void **state)
 	assert_int_equal(entry("a1")->reservation.n, 0);
 }
 
-static void a_reservation_stops_no_borrower_on_another_node(void **state)
+static void a_reservation_stops_no_borrower_on_another_node(void **)
 {
-	(void)state;
 	fixture_apply(&live->f,
 		      TENANT("audio", "{namespaces: [a], quota: {gpuEquivalents: "
 				      "{guaranteed: 0, ceiling: 8}}}"),
@@ -174,9 +165,8 @@ static void a_reservation_stops_no_borrower_on_another_node(void **state)
 	assert_string_equal(filter("a1", "n2"), "");
 }
 
-static void borrowers_pause_after_one_has_kept_gpus_idle(void **state)
+static void borrowers_pause_after_one_has_kept_gpus_idle(void **)
 {
-	(void)state;
 	run("a-1", 3, "n1");
 	run("a-2", 3, "n2");
 	pend("a1", 4);
@@ -190,9 +180,8 @@ static void borrowers_pause_after_one_has_kept_gpus_idle(void **state)
 	assert_int_equal(entry("a2")->reservation.n, 1);
 }
 
-static void a_borrower_with_a_reservation_is_shown_ahead(void **state)
+static void a_borrower_with_a_reservation_is_shown_ahead(void **)
 {
-	(void)state;
 	fixture_apply(&live->f, TENANT("vision", "{namespaces: [v]}"), false, false);
 	run("a-1", 4, "n1");
 	run("a-2", 3, "n2");
@@ -204,9 +193,8 @@ static void a_borrower_with_a_reservation_is_shown_ahead(void **state)
 	assert_int_equal(entry("a1")->position, 1);
 }
 
-static void a_lapsed_turn_goes_to_the_next_pod_and_keeps_its_rank(void **state)
+static void a_lapsed_turn_goes_to_the_next_pod_and_keeps_its_rank(void **)
 {
-	(void)state;
 	run("a-1", 4, "n1");
 	pend("v1", 4);
 	pend("a1", 4);
@@ -222,9 +210,8 @@ static void a_lapsed_turn_goes_to_the_next_pod_and_keeps_its_rank(void **state)
 	assert_string_equal(filter("v1", "n2"), "");
 }
 
-static void a_group_passes_whole_or_not_at_all(void **state)
+static void a_group_passes_whole_or_not_at_all(void **)
 {
-	(void)state;
 	run("a-1", 1, "n1");
 	put("a1", 4, "", "Pending", GROUP("2"));
 	replan(0);
@@ -242,9 +229,8 @@ static void a_group_passes_whole_or_not_at_all(void **state)
 }
 
 /* kube-scheduler would bind one member, and refuse the other. */
-static void a_group_gets_no_turn_beside_a_pod_that_repels_it(void **state)
+static void a_group_gets_no_turn_beside_a_pod_that_repels_it(void **)
 {
-	(void)state;
 	live_node(live, "n1", "\"zone\":\"z1\"", 4);
 	put_with("a-db", 0, "n1", "Running", SERVICE, AWAY_FROM_GROUP);
 	put("a1", 4, "", "Pending", GROUP("2"));
@@ -258,9 +244,8 @@ static void a_group_gets_no_turn_beside_a_pod_that_repels_it(void **state)
 	assert_int_equal(entry("v1")->state, SHK_ENTRY_TURN);
 }
 
-static void members_that_repel_each_other_reserve_a_node_each(void **state)
+static void members_that_repel_each_other_reserve_a_node_each(void **)
 {
-	(void)state;
 	live_node(live, "n1", "\"zone\":\"z1\"", 4);
 	live_node(live, "n2", "\"zone\":\"z2\"", 4);
 	run("a-1", 4, "n1");
@@ -271,9 +256,8 @@ static void members_that_repel_each_other_reserve_a_node_each(void **state)
 	assert_int_equal(entry("v1")->reservation.n_nodes, 2);
 }
 
-static void a_member_leaves_the_zone_that_another_needs(void **state)
+static void a_member_leaves_the_zone_that_another_needs(void **)
 {
-	(void)state;
 	live_node(live, "n1", "\"zone\":\"z1\"", 4);
 	live_node(live, "n2", "\"zone\":\"z2\"", 4);
 	live_node(live, "n3", "\"zone\":\"z1\"", 4);
@@ -286,9 +270,8 @@ static void a_member_leaves_the_zone_that_another_needs(void **state)
 	assert_string_equal(filter("a1", "n2"), "");
 }
 
-static void a_pod_that_is_being_bound_repels_a_group(void **state)
+static void a_pod_that_is_being_bound_repels_a_group(void **)
 {
-	(void)state;
 	live_node(live, "n1", "\"zone\":\"z1\"", 4);
 	put_with("a-db", 1, "", "Pending", "", AWAY_FROM_GROUP);
 	live_bind(live, "a-db", "n1");
@@ -299,9 +282,8 @@ static void a_pod_that_is_being_bound_repels_a_group(void **state)
 	assert_string_equal(filter("a1", "n2"), "GroupDoesNotFit");
 }
 
-static void a_partly_bound_group_goes_first_after_a_restart(void **state)
+static void a_partly_bound_group_goes_first_after_a_restart(void **)
 {
-	(void)state;
 	put("a1", 4, "n1", "Running", GROUP("2"));
 	put("a2", 4, "", "Pending", GROUP("2"));
 	pend("v1", 4);
@@ -314,9 +296,8 @@ static void a_partly_bound_group_goes_first_after_a_restart(void **state)
 	assert_string_equal(filter("v1", "n2"), "");
 }
 
-static void a_node_pool_has_its_own_queue(void **state)
+static void a_node_pool_has_its_own_queue(void **)
 {
-	(void)state;
 	live_node(live, "n2", "\"owner\":\"lab\"", 4);
 	fixture_apply(&live->f,
 		      "apiVersion: shikiri.dev/v1\nkind: NodePool\nmetadata: {name: lab}\n"
@@ -334,9 +315,8 @@ static void a_node_pool_has_its_own_queue(void **state)
 	assert_string_equal(filter("a1", "n2"), "Queued");
 }
 
-static void pods_of_other_schedulers_are_no_candidates(void **state)
+static void pods_of_other_schedulers_are_no_candidates(void **)
 {
-	(void)state;
 	pend("v1", 1);
 	scheduler = "another";
 	replan(0);
@@ -348,9 +328,8 @@ static void pods_of_other_schedulers_are_no_candidates(void **state)
 
 /* --- a place in the queue is kept --- */
 
-static void a_reservation_keeps_the_guarantee_from_later_pods_of_its_tenant(void **state)
+static void a_reservation_keeps_the_guarantee_from_later_pods_of_its_tenant(void **)
 {
-	(void)state;
 	fixture_apply(&live->f, TIGHT_LENDER, false, false);
 	run("a-1", 2, "n1");
 	run("a-2", 3, "n2");
@@ -366,9 +345,8 @@ static void a_reservation_keeps_the_guarantee_from_later_pods_of_its_tenant(void
 	assert_string_equal(filter("a1", "n2"), "");
 }
 
-static void a_reservation_that_waits_for_a_service_keeps_no_quota(void **state)
+static void a_reservation_that_waits_for_a_service_keeps_no_quota(void **)
 {
-	(void)state;
 	put("a-1", 2, "n1", "Running", SERVICE);
 	put("a-2", 3, "n2", "Running", SERVICE);
 	pend("v1", 4);
@@ -378,9 +356,8 @@ static void a_reservation_that_waits_for_a_service_keeps_no_quota(void **state)
 	assert_string_equal(filter("v2", "n2"), "");
 }
 
-static void quota_under_the_ceiling_is_kept_if_ending_pods_can_free_it(void **state)
+static void quota_under_the_ceiling_is_kept_if_ending_pods_can_free_it(void **)
 {
-	(void)state;
 	fixture_apply(
 	    &live->f,
 	    TENANT("vision", "{namespaces: [v], quota: {gpuEquivalents: {guaranteed: 4}}}"), false,
@@ -396,9 +373,8 @@ static void quota_under_the_ceiling_is_kept_if_ending_pods_can_free_it(void **st
 	assert_string_equal(filter("v2", "n1"), "");
 }
 
-static void quota_stays_kept_after_a_reservation_has_run_out(void **state)
+static void quota_stays_kept_after_a_reservation_has_run_out(void **)
 {
-	(void)state;
 	fixture_apply(
 	    &live->f,
 	    TENANT("vision", "{namespaces: [v], quota: {gpuEquivalents: {guaranteed: 2}}}"), false,
@@ -416,9 +392,8 @@ static void quota_stays_kept_after_a_reservation_has_run_out(void **state)
 	assert_string_equal(filter("v3", "n1"), "Queued");
 }
 
-static void an_entry_starts_on_the_quota_that_it_has_kept(void **state)
+static void an_entry_starts_on_the_quota_that_it_has_kept(void **)
 {
-	(void)state;
 	run("a-1", 1, "n1");
 	run("v-1", 4, "n2");
 	put("v1", 4, "", "Pending", GROUP("2"));
@@ -433,9 +408,8 @@ static void an_entry_starts_on_the_quota_that_it_has_kept(void **state)
 	assert_int_equal(entry("v1")->state, SHK_ENTRY_TURN);
 }
 
-static void a_group_that_fits_by_borrowing_does_not_reserve(void **state)
+static void a_group_that_fits_by_borrowing_does_not_reserve(void **)
 {
-	(void)state;
 	live_node(live, "n1", "\"owner\":\"lab\"", 4);
 	live_node(live, "n3", "\"owner\":\"lab\"", 4);
 	fixture_apply(&live->f, LAB_LENDER("8"), false, false);
@@ -446,9 +420,8 @@ static void a_group_that_fits_by_borrowing_does_not_reserve(void **state)
 	assert_int_equal(entry("v1")->state, SHK_ENTRY_TURN);
 }
 
-static void a_guarantee_reserves_only_nodes_that_it_covers(void **state)
+static void a_guarantee_reserves_only_nodes_that_it_covers(void **)
 {
-	(void)state;
 	live_node(live, "n1", "\"owner\":\"lab\"", 4);
 	fixture_apply(&live->f, LAB_LENDER("4"), false, false);
 	run("a-1", 4, "n1");
@@ -459,9 +432,8 @@ static void a_guarantee_reserves_only_nodes_that_it_covers(void **state)
 	assert_string_equal(entry("v1")->reservation.nodes[0], "n1");
 }
 
-static void a_group_keeps_its_guarantee_between_its_binds(void **state)
+static void a_group_keeps_its_guarantee_between_its_binds(void **)
 {
-	(void)state;
 	fixture_apply(&live->f, TIGHT_LENDER, false, false);
 	run("a-1", 3, "n1");
 	run("a-2", 3, "n2");
@@ -476,11 +448,10 @@ static void a_group_keeps_its_guarantee_between_its_binds(void **state)
 	assert_string_equal(filter("v3", "n2"), "Queued");
 }
 
-static void a_fresh_replacement_with_a_turn_is_not_stalled(void **state)
+static void a_fresh_replacement_with_a_turn_is_not_stalled(void **)
 {
 	char when[32];
 
-	(void)state;
 	put("a1", 4, "n1", "Running", GROUP("2"));
 	live->f.env.now_s += 3600;
 	put("a2", 4, "", "Pending",
@@ -493,12 +464,11 @@ static void a_fresh_replacement_with_a_turn_is_not_stalled(void **state)
 	}
 }
 
-static void an_entry_loses_its_reservation_with_its_grant(void **state)
+static void an_entry_loses_its_reservation_with_its_grant(void **)
 {
 	char grant[256];
 	char until[32];
 
-	(void)state;
 	fixture_apply(
 	    &live->f,
 	    TENANT("vision", "{namespaces: [v], quota: {gpuEquivalents: {guaranteed: 0}}}"), false,
@@ -524,12 +494,11 @@ static void an_entry_loses_its_reservation_with_its_grant(void **state)
 }
 
 /* The member was drained after an hour. 0v is first by its name, and within its guarantee. */
-static void a_replacement_goes_before_borrowers_and_then_keeps_its_reservation(void **state)
+static void a_replacement_goes_before_borrowers_and_then_keeps_its_reservation(void **)
 {
 	char created[128];
 	char when[32];
 
-	(void)state;
 	put("a1", 4, "n1", "Running", GROUP("2"));
 	run("v-1", 1, "n2");
 	replan(0);
@@ -564,9 +533,8 @@ static bool may_preempt(const char *name, const char *node)
 	return !shk_pending_protect(plan, plan->edition, &moment, question, &texts)[0];
 }
 
-static void preemption_leaves_a_reservation_that_is_ahead_alone(void **state)
+static void preemption_leaves_a_reservation_that_is_ahead_alone(void **)
 {
-	(void)state;
 	run("a-1", 1, "n1");
 	run("a-2", 4, "n2");
 	pend("v1", 4);
@@ -578,9 +546,8 @@ static void preemption_leaves_a_reservation_that_is_ahead_alone(void **state)
 }
 
 /* a1 is ahead of v1 only by its nomination. */
-static void a_nominated_borrower_does_not_preempt_on_a_lenders_node(void **state)
+static void a_nominated_borrower_does_not_preempt_on_a_lenders_node(void **)
 {
-	(void)state;
 	run("a-1", 1, "n1");
 	run("a-2", 3, "n2");
 	pend("v1", 4);
@@ -592,9 +559,8 @@ static void a_nominated_borrower_does_not_preempt_on_a_lenders_node(void **state
 	assert_true(may_preempt("a1", "n2"));
 }
 
-static void a_pod_does_not_preempt_where_a_later_group_of_its_tenant_starts(void **state)
+static void a_pod_does_not_preempt_where_a_later_group_of_its_tenant_starts(void **)
 {
-	(void)state;
 	run("v-1", 4, "n1");
 	run("v-2", 2, "n2");
 	put_with("a0", 4, "", "Pending", "", "\"priority\":100,");
@@ -607,9 +573,8 @@ static void a_pod_does_not_preempt_where_a_later_group_of_its_tenant_starts(void
 	assert_true(may_preempt("a0", "n1"));
 }
 
-static void a_pod_takes_a_later_groups_node_only_if_it_has_no_other(void **state)
+static void a_pod_takes_a_later_groups_node_only_if_it_has_no_other(void **)
 {
-	(void)state;
 	pend("v1", 4);
 	put("a1", 2, "", "Pending", GROUP("2"));
 	put("a2", 2, "", "Pending", GROUP("2"));
@@ -620,9 +585,8 @@ static void a_pod_takes_a_later_groups_node_only_if_it_has_no_other(void **state
 }
 
 /* a0 waits for a-old to end. There are GPUs for both a0 and a1, but CPU for only one. */
-static void a_pod_that_the_plan_lacks_stays_off_a_groups_node(void **state)
+static void a_pod_that_the_plan_lacks_stays_off_a_groups_node(void **)
 {
-	(void)state;
 	run("a-1", 1, "n1");
 	put("a1", 1, "", "Pending", GROUP("2"));
 	put("a2", 1, "", "Pending", GROUP("2"));
@@ -634,9 +598,8 @@ static void a_pod_that_the_plan_lacks_stays_off_a_groups_node(void **state)
 	assert_string_equal(filter("v1", "n1"), "");
 }
 
-static void a_nominated_pod_keeps_its_cpu(void **state)
+static void a_nominated_pod_keeps_its_cpu(void **)
 {
-	(void)state;
 	run("v-1", 4, "n2");
 	run("v-2", 2, "n1");
 	live_raw(
@@ -653,9 +616,8 @@ static void a_nominated_pod_keeps_its_cpu(void **state)
 
 /* --- what is in the way --- */
 
-static void a_pod_without_gpus_can_be_awaited(void **state)
+static void a_pod_without_gpus_can_be_awaited(void **)
 {
-	(void)state;
 	put_with("a-etl", 0, "n1", "Running", "", CPUS("60"));
 	put_with("a-db", 0, "n2", "Running", SERVICE, CPUS("60"));
 	put_with("v1", 4, "", "Pending", "", CPUS("60"));
@@ -664,9 +626,8 @@ static void a_pod_without_gpus_can_be_awaited(void **state)
 	assert_string_equal(entry("v1")->reservation.nodes[0], "n1");
 }
 
-static void a_spare_replica_reserves_no_node_in_the_zone_of_the_first(void **state)
+static void a_spare_replica_reserves_no_node_in_the_zone_of_the_first(void **)
 {
-	(void)state;
 	live_node(live, "n1", "\"zone\":\"z\"", 4);
 	live_node(live, "n2", "\"zone\":\"z\"", 4);
 	put_with("v-1", 2, "n1", "Running", GROUP("1") SERVICE, AWAY_FROM_GROUP);
@@ -676,9 +637,8 @@ static void a_spare_replica_reserves_no_node_in_the_zone_of_the_first(void **sta
 	assert_int_equal(entry("v1")->reservation.n, 0);
 }
 
-static void a_repelled_pod_reserves_a_node_that_it_may_use(void **state)
+static void a_repelled_pod_reserves_a_node_that_it_may_use(void **)
 {
-	(void)state;
 	live_node(live, "n1", "\"zone\":\"z1\"", 4);
 	live_node(live, "n2", "\"zone\":\"z2\"", 4);
 	put_with("v-db", 0, "n1", "Running", SERVICE, AWAY_FROM_GROUP);
@@ -689,9 +649,8 @@ static void a_repelled_pod_reserves_a_node_that_it_may_use(void **state)
 	assert_string_equal(entry("v1")->reservation.nodes[0], "n2");
 }
 
-static void the_member_with_the_fewest_nodes_gets_one(void **state)
+static void the_member_with_the_fewest_nodes_gets_one(void **)
 {
-	(void)state;
 	live_node(live, "n1", "\"zone\":\"z1\"", 4);
 	live_node(live, "n2", "\"zone\":\"z2\"", 8);
 	put("a1", 4, "", "Pending", GROUP("2"));
@@ -701,19 +660,17 @@ static void the_member_with_the_fewest_nodes_gets_one(void **state)
 	assert_string_equal(shk_pending_member(plan, "a1")->turn->node, "n2");
 }
 
-static bool refuse_member(void *n_looks, size_t member, struct shk_node_list *nodes)
+static bool refuse_member(void *n_looks, size_t, struct shk_node_list *nodes)
 {
-	(void)member;
 	*(size_t *)n_looks += nodes->n - nodes->first;
 	return false;
 }
 
-static void undo_nothing(void *context)
+static void undo_nothing(void *)
 {
-	(void)context;
 }
 
-static void a_domain_takes_the_same_memory_for_any_number_of_terms(void **state)
+static void a_domain_takes_the_same_memory_for_any_number_of_terms(void **)
 {
 	const char *term = "{\"topologyKey\":\"zone\",\"labelSelector\":{}}";
 	const char *terms = term;
@@ -721,7 +678,6 @@ static void a_domain_takes_the_same_memory_for_any_number_of_terms(void **state)
 	const struct shk_view *view;
 	const struct shk_pod *pod;
 
-	(void)state;
 	for (int i = 1; i < 64; i++)
 		terms = shk_arena_printf(&texts, "%s,%s", terms, term);
 	live_node(live, "n1", "\"zone\":\"z1\"", 4);
@@ -742,7 +698,7 @@ static void a_domain_takes_the_same_memory_for_any_number_of_terms(void **state)
 }
 
 /* A plan's work is its own estimate, so this counts the nodes and bytes of the search itself. */
-static void a_search_of_many_domains_looks_at_each_node_once(void **state)
+static void a_search_of_many_domains_looks_at_each_node_once(void **)
 {
 	struct shk_pod_set set = {.n = 1, .nodes = {SHK_NEW_ARRAY(&texts, 200, uint32_t), 200, 0}};
 	struct shk_arena arena = {0};
@@ -754,7 +710,6 @@ static void a_search_of_many_domains_looks_at_each_node_once(void **state)
 				.undo = undo_nothing,
 				.context = &n_looks};
 
-	(void)state;
 	for (uint32_t i = 0; i < set.nodes.n; i++) {
 		const char *name = shk_arena_printf(&texts, "h%u", i);
 
@@ -772,11 +727,10 @@ static void a_search_of_many_domains_looks_at_each_node_once(void **state)
 }
 
 /* Each member fills a host, so the group fits in none of the many domains. */
-static void a_hostname_topology_costs_linear_work(void **state)
+static void a_hostname_topology_costs_linear_work(void **)
 {
 	int64_t work[2];
 
-	(void)state;
 	put("a1", 4, "", "Pending", ZONAL_GROUP);
 	put("a2", 4, "", "Pending", ZONAL_GROUP);
 	for (int i = 0; i < 200; i++) {

@@ -51,12 +51,11 @@ static const struct shk_alloc *turn_of(struct qsim_request request)
 	return turn;
 }
 
-static void it_keeps_the_guarantee_once_it_has_waited(void **state)
+static void it_keeps_the_guarantee_once_it_has_waited(void **)
 {
 	struct qsim_job *job;
 	struct qsim_job *small;
 
-	(void)state;
 	open_site(tight, 1);
 	start(ONE(TEAM, 1), 0);
 	job = submit(JOB(.never_preempts = true));
@@ -70,20 +69,18 @@ static void it_keeps_the_guarantee_once_it_has_waited(void **state)
 	assert_true(entry_of(small)->is_outranked);
 }
 
-static void it_holds_back_neither_its_own_priority_nor_a_service(void **state)
+static void it_holds_back_neither_its_own_priority_nor_a_service(void **)
 {
-	(void)state;
 	wait_behind(tight, ONE(OTHER, 1));
 	assert_false(is_within(SMALL()));
 	assert_non_null(entry_of(submit(SMALL(.restarts_always = true)))->members->turn);
 	assert_non_null(entry_of(submit(SMALL(.priority = 10)))->members->turn);
 }
 
-static void a_started_group_gets_its_missing_member(void **state)
+static void a_started_group_gets_its_missing_member(void **)
 {
 	struct qsim_job *group;
 
-	(void)state;
 	wait_behind(roomy, ONE(OTHER, 1));
 	start(ONE(OTHER, 3), 2);
 	start(ONE(TEAM, 2), 3);
@@ -91,9 +88,8 @@ static void a_started_group_gets_its_missing_member(void **state)
 	assert_false(shk_pending_member(sim.plan, group->pods[1].pod.uid)->turn->is_deferred);
 }
 
-static void a_pod_that_is_held_back_may_borrow(void **state)
+static void a_pod_that_is_held_back_may_borrow(void **)
 {
-	(void)state;
 	wait_behind(roomy, ONE(OTHER, 1));
 	assert_true(turn_of(SMALL())->is_deferred);
 }
@@ -108,16 +104,14 @@ static void expect_one_borrower(int64_t n_on_last_node)
 	assert_null(entry_of(submit(SMALL()))->members->turn);
 }
 
-static void it_may_not_borrow_what_its_tenant_keeps(void **state)
+static void it_may_not_borrow_what_its_tenant_keeps(void **)
 {
-	(void)state;
 	wait_behind(unlent, ONE(OTHER, 4));
 	expect_one_borrower(1);
 }
 
-static void nor_may_a_pod_behind_a_guaranteed_entry(void **state)
+static void nor_may_a_pod_behind_a_guaranteed_entry(void **)
 {
-	(void)state;
 	open_site(unlent, 1);
 	start(ONE(OTHER, 2), 0);
 	assert_true(is_within(ONE(TEAM, 4)));
@@ -126,12 +120,11 @@ static void nor_may_a_pod_behind_a_guaranteed_entry(void **state)
 }
 
 /* Neither the node pool nor the other nodes have more free GPUs than the team keeps. */
-static void what_its_tenant_keeps_counts_once_beside_a_node_pool(void **state)
+static void what_its_tenant_keeps_counts_once_beside_a_node_pool(void **)
 {
 	static const struct qsim_tenant tenants[] = {{.guaranteed = 4, .owns_first_rack = true},
 						     {.guaranteed = 4}};
 
-	(void)state;
 	qsim_init(&sim, NULL, tenants, TENANT_COUNT);
 	sim.rack_nodes = 2;
 	qsim_add_nodes(&sim, 3, QSIM_WHOLE, 2);
@@ -142,17 +135,15 @@ static void what_its_tenant_keeps_counts_once_beside_a_node_pool(void **state)
 	assert_null(entry_of(submit(SMALL()))->members->turn);
 }
 
-static void it_does_not_wait_for_another_tenants_service(void **state)
+static void it_does_not_wait_for_another_tenants_service(void **)
 {
-	(void)state;
 	wait_behind(tight,
 		    POD(OTHER, 1, .n_pods = 1, .owner = "RayCluster", .restarts_always = true));
 	assert_true(is_within(SMALL()));
 }
 
-static void it_does_not_wait_for_its_own_service(void **state)
+static void it_does_not_wait_for_its_own_service(void **)
 {
-	(void)state;
 	open_site(twice, 1);
 	start(POD(TEAM, 4, .n_pods = 1, .owner = "RayCluster", .restarts_always = true), 0);
 	start(ONE(TEAM, 1), 1);
@@ -160,9 +151,8 @@ static void it_does_not_wait_for_its_own_service(void **state)
 	assert_true(is_within(SMALL()));
 }
 
-static void it_does_not_count_on_the_quota_of_a_service(void **state)
+static void it_does_not_count_on_the_quota_of_a_service(void **)
 {
-	(void)state;
 	open_site(roomy, 1);
 	start(ONE(OTHER, 1), 0);
 	start(SMALL(.restarts_always = true), 1);
@@ -170,18 +160,16 @@ static void it_does_not_count_on_the_quota_of_a_service(void **state)
 	assert_true(is_within(SMALL()));
 }
 
-static void it_does_not_wait_for_its_own_job_of_that_priority(void **state)
+static void it_does_not_wait_for_its_own_job_of_that_priority(void **)
 {
-	(void)state;
 	wait_behind(twice, JOB());
 	assert_true(is_within(SMALL()));
 }
 
-static void it_waits_for_another_tenants_job_for_a_day(void **state)
+static void it_waits_for_another_tenants_job_for_a_day(void **)
 {
 	const struct qsim_job *job = wait_behind(tight, RANKED(OTHER, 1, 10));
 
-	(void)state;
 	qsim_end(&sim, qsim_pod(&sim, "p0000001")->job);
 	start(ONE(TEAM, 1), 1);
 	replan(HOURS(18) - 1000);
@@ -190,11 +178,10 @@ static void it_waits_for_another_tenants_job_for_a_day(void **state)
 	assert_true(is_within(SMALL()));
 }
 
-static void it_reserves_a_node_that_will_drain(void **state)
+static void it_reserves_a_node_that_will_drain(void **)
 {
 	struct qsim_job *job;
 
-	(void)state;
 	open_site(twice, 2);
 	start(POD(OTHER, 1, .n_pods = 1, .owner = "Notebook", .restarts_always = true), 0);
 	start(ONE(OTHER, 3), 1);
@@ -204,11 +191,10 @@ static void it_reserves_a_node_that_will_drain(void **state)
 	assert_string_equal(entry_of(job)->reservation.nodes[0], sim.nodes[1].name);
 }
 
-static void a_driver_gets_its_worker_after_a_day(void **state)
+static void a_driver_gets_its_worker_after_a_day(void **)
 {
 	struct qsim_job *worker;
 
-	(void)state;
 	open_site(tight, 1);
 	start(ONE(TEAM, 1), 1);
 	submit_and_wait(JOB());
@@ -218,9 +204,8 @@ static void a_driver_gets_its_worker_after_a_day(void **state)
 	assert_non_null(entry_of(worker)->members->turn);
 }
 
-static void it_keeps_nothing_if_no_node_could_hold_it(void **state)
+static void it_keeps_nothing_if_no_node_could_hold_it(void **)
 {
-	(void)state;
 	open_site(tight, 0);
 	start(ONE(TEAM, 1), 1);
 	submit_and_wait(JOB());
@@ -229,11 +214,10 @@ static void it_keeps_nothing_if_no_node_could_hold_it(void **state)
 	assert_true(is_within(SMALL()));
 }
 
-static void it_keeps_nothing_after_a_lapsed_turn(void **state)
+static void it_keeps_nothing_after_a_lapsed_turn(void **)
 {
 	struct qsim_job *job;
 
-	(void)state;
 	open_site(tight, 1);
 	job = submit(JOB(.is_unplaceable = true));
 	qsim_run(&sim, sim.now_ms + QSIM_MINUTE_MS);
@@ -256,30 +240,26 @@ static bool is_within_beside_two_jobs(size_t n_large)
 	return entry_of(submit(SMALL()))->members->turn != NULL;
 }
 
-static void jobs_for_two_nodes_add_up(void **state)
+static void jobs_for_two_nodes_add_up(void **)
 {
-	(void)state;
 	assert_false(is_within_beside_two_jobs(2));
 }
 
-static void jobs_for_one_node_count_once(void **state)
+static void jobs_for_one_node_count_once(void **)
 {
-	(void)state;
 	assert_true(is_within_beside_two_jobs(1));
 }
 
-static void jobs_keep_no_more_than_the_guarantee(void **state)
+static void jobs_keep_no_more_than_the_guarantee(void **)
 {
-	(void)state;
 	open_site(tight, 2);
 	start(ONE(TEAM, 1), 2);
 	submit(JOB());
 	assert_false(entry_of(submit_and_wait(JOB()))->keeps_by_priority);
 }
 
-static void a_group_beyond_the_guarantee_keeps_nothing(void **state)
+static void a_group_beyond_the_guarantee_keeps_nothing(void **)
 {
-	(void)state;
 	open_site(roomy, 2);
 	start(ONE(OTHER, 1), 0);
 	start(ONE(TEAM, 1), 2);
@@ -287,9 +267,8 @@ static void a_group_beyond_the_guarantee_keeps_nothing(void **state)
 	assert_true(is_within(SMALL()));
 }
 
-static void a_job_within_its_guarantee_counts_once(void **state)
+static void a_job_within_its_guarantee_counts_once(void **)
 {
-	(void)state;
 	open_site(twice, 1);
 	start(ONE(OTHER, 1), 0);
 	assert_false(entry_of(submit_and_wait(JOB()))->keeps_by_priority);
@@ -297,11 +276,10 @@ static void a_job_within_its_guarantee_counts_once(void **state)
 }
 
 /* The job's node is empty, but the other tenant would lack the GPU that a guest has borrowed. */
-static void it_does_not_wait_for_a_borrowed_service_elsewhere(void **state)
+static void it_does_not_wait_for_a_borrowed_service_elsewhere(void **)
 {
 	const struct qsim_tenant tenants[] = {tight[TEAM], {.guaranteed = 3}, {0}};
 
-	(void)state;
 	qsim_init(&sim, NULL, tenants, TENANT_COUNT + 1);
 	qsim_add_nodes(&sim, 1, QSIM_WHOLE, 4);
 	qsim_add_nodes(&sim, 1, QSIM_WHOLE, 3);
@@ -311,12 +289,11 @@ static void it_does_not_wait_for_a_borrowed_service_elsewhere(void **state)
 	assert_true(is_within(SMALL()));
 }
 
-static void it_stays_on_a_node_whose_last_pod_is_old(void **state)
+static void it_stays_on_a_node_whose_last_pod_is_old(void **)
 {
 	struct qsim_job *job;
 	struct qsim_job *second;
 
-	(void)state;
 	open_site(tight, 2);
 	start(ONE(OTHER, 1), 0);
 	second = start(ONE(OTHER, 2), 0);
@@ -331,11 +308,10 @@ static void it_stays_on_a_node_whose_last_pod_is_old(void **state)
 	assert_string_equal(entry_of(job)->reservation.nodes[0], sim.nodes[0].name);
 }
 
-static void it_keeps_nothing_while_a_higher_priority_reserves_its_node(void **state)
+static void it_keeps_nothing_while_a_higher_priority_reserves_its_node(void **)
 {
 	const struct qsim_job *job = wait_behind(tight, ONE(OTHER, 4));
 
-	(void)state;
 	submit(RANKED(OTHER, 4, 10));
 	replan(0);
 	assert_true(entry_of(job)->keeps_by_priority);
@@ -343,9 +319,8 @@ static void it_keeps_nothing_while_a_higher_priority_reserves_its_node(void **st
 	assert_true(is_within(SMALL()));
 }
 
-static void it_keeps_nothing_for_an_unknown_selector(void **state)
+static void it_keeps_nothing_for_an_unknown_selector(void **)
 {
-	(void)state;
 	qsim_init(&sim, NULL, tight, TENANT_COUNT);
 	sim.has_dra = true;
 	qsim_add_nodes(&sim, 1, QSIM_WHOLE, 4);
@@ -354,9 +329,8 @@ static void it_keeps_nothing_for_an_unknown_selector(void **state)
 	assert_true(is_within(SMALL()));
 }
 
-static void it_still_keeps_the_ceiling_from_its_own_priority(void **state)
+static void it_still_keeps_the_ceiling_from_its_own_priority(void **)
 {
-	(void)state;
 	wait_behind((struct qsim_tenant[]){{.guaranteed = 4, .ceiling = 4}, {.guaranteed = 1}},
 		    ONE(OTHER, 1));
 	assert_null(entry_of(submit(SMALL(.priority = 10)))->members->turn);
@@ -376,9 +350,8 @@ static void open_two_models(const char *quota, int64_t a100s)
 	start(ONE(TEAM, 2), 0);
 }
 
-static void another_models_guarantee_stays_open(void **state)
+static void another_models_guarantee_stays_open(void **)
 {
-	(void)state;
 	open_two_models(TWO_MODELS(99), 2);
 	assert_true(entry_of(submit_and_wait(JOB()))->keeps_by_priority);
 	assert_false(entry_of(submit(POD(TEAM, 2, .n_pods = 1, .product = A100)))
@@ -386,20 +359,18 @@ static void another_models_guarantee_stays_open(void **state)
 	assert_false(entry_of(submit(SMALL(.product = A100)))->is_outranked);
 }
 
-static void a_ceiling_over_two_models_is_not_kept_sooner(void **state)
+static void a_ceiling_over_two_models_is_not_kept_sooner(void **)
 {
-	(void)state;
 	open_two_models(TWO_MODELS(6), 2);
 	submit(JOB());
 	replan(HOURS(6) - 1000);
 	assert_non_null(entry_of(submit(SMALL(.product = A100)))->members->turn);
 }
 
-static void a_reservation_on_another_model_does_not_free_the_guarantee(void **state)
+static void a_reservation_on_another_model_does_not_free_the_guarantee(void **)
 {
 	struct qsim_job *job;
 
-	(void)state;
 	open_two_models(TWO_MODELS(99), 4);
 	replan(HOURS(1));
 	start(ONE(OTHER, 1), 1);
@@ -409,9 +380,8 @@ static void a_reservation_on_another_model_does_not_free_the_guarantee(void **st
 }
 
 /* The job needs every device of the only node. */
-static void it_holds_for_every_kind_of_device(void **state)
+static void it_holds_for_every_kind_of_device(void **)
 {
-	(void)state;
 	for (enum qsim_kind kind = QSIM_WHOLE; kind < QSIM_KINDS; kind++) {
 		if (kind != QSIM_WHOLE)
 			qsim_fini(&sim);

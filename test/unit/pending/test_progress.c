@@ -36,33 +36,29 @@ static int64_t seconds_until_lapse(int64_t most_s, int64_t priority, int64_t pas
 	return seconds;
 }
 
-static void a_turn_outlasts_a_pass_over_the_backlog(void **state)
+static void a_turn_outlasts_a_pass_over_the_backlog(void **)
 {
-	(void)state;
 	fill();
 	begin_turn("a1");
 	assert_int_equal(seconds_until_lapse(400, 0, 100 * SECOND_MS), 101);
 }
 
-static void a_pod_in_backoff_has_not_been_passed_over(void **state)
+static void a_pod_in_backoff_has_not_been_passed_over(void **)
 {
-	(void)state;
 	fill();
 	begin_turn("a1");
 	assert_int_equal(seconds_until_lapse(400, 0, SECOND_MS), 11);
 }
 
-static void pods_of_a_higher_priority_pass_nobody_over(void **state)
+static void pods_of_a_higher_priority_pass_nobody_over(void **)
 {
-	(void)state;
 	fill();
 	begin_turn("a1");
 	assert_int_equal(seconds_until_lapse(400, 1, SECOND_MS), 300);
 }
 
-static void a_tenant_cannot_repeat_a_long_turn(void **state)
+static void a_tenant_cannot_repeat_a_long_turn(void **)
 {
-	(void)state;
 	fill();
 	begin_turn("a1");
 	assert_int_equal(seconds_until_lapse(400, 1, SECOND_MS), 300);
@@ -70,9 +66,8 @@ static void a_tenant_cannot_repeat_a_long_turn(void **state)
 	assert_in_range(seconds_until_lapse(400, 1, SECOND_MS), 15, 25);
 }
 
-static void nor_by_deleting_its_pod_in_time(void **state)
+static void nor_by_deleting_its_pod_in_time(void **)
 {
-	(void)state;
 	fill();
 	begin_turn("a1");
 	assert_int_equal(seconds_until_lapse(250, 1, SECOND_MS), 251);
@@ -81,9 +76,8 @@ static void nor_by_deleting_its_pod_in_time(void **state)
 	assert_in_range(seconds_until_lapse(400, 1, SECOND_MS), 65, 73);
 }
 
-static void a_long_turn_that_is_used_costs_nothing(void **state)
+static void a_long_turn_that_is_used_costs_nothing(void **)
 {
-	(void)state;
 	fill();
 	begin_turn("a1");
 	assert_int_equal(seconds_until_lapse(250, 1, SECOND_MS), 251);
@@ -94,9 +88,8 @@ static void a_long_turn_that_is_used_costs_nothing(void **state)
 	assert_int_equal(seconds_until_lapse(400, 1, SECOND_MS), 300);
 }
 
-static void silence_may_be_a_backlog_whose_messages_stay(void **state)
+static void silence_may_be_a_backlog_whose_messages_stay(void **)
 {
-	(void)state;
 	fill();
 	for (int i = 0; i < 398; i++)
 		put_failed(shk_arena_printf(&texts, "a3-%d", i), "", "", UNSCHEDULABLE("full"));
@@ -107,9 +100,8 @@ static void silence_may_be_a_backlog_whose_messages_stay(void **state)
 	assert_int_equal(plan->n_lapsed, 1);
 }
 
-static void silence_may_be_a_slow_api_server(void **state)
+static void silence_may_be_a_slow_api_server(void **)
 {
-	(void)state;
 	fill();
 	begin_turn("a1");
 	slack_ms = 10 * SECOND_MS;
@@ -119,9 +111,8 @@ static void silence_may_be_a_slow_api_server(void **state)
 	assert_int_equal(plan->n_lapsed, 1);
 }
 
-static void silence_may_be_the_backoff_after_a_failed_bind(void **state)
+static void silence_may_be_the_backoff_after_a_failed_bind(void **)
 {
-	(void)state;
 	fill();
 	put_failed("a1", "", "", "\"reason\":\"SchedulerError\",\"message\":\"ApiUncertain\"");
 	begin_turn("a1");
@@ -131,9 +122,8 @@ static void silence_may_be_the_backoff_after_a_failed_bind(void **state)
 	assert_int_equal(plan->n_lapsed, 1);
 }
 
-static void a_new_message_is_a_refusal(void **state)
+static void a_new_message_is_a_refusal(void **)
 {
-	(void)state;
 	fill();
 	begin_turn("a1");
 	assert_int_equal(seconds_until_lapse(30, 1, SECOND_MS), 31);
@@ -142,9 +132,8 @@ static void a_new_message_is_a_refusal(void **state)
 	assert_int_equal(plan->n_lapsed, 1);
 }
 
-static void a_rejection_counts_only_after_the_latest_nudge(void **state)
+static void a_rejection_counts_only_after_the_latest_nudge(void **)
 {
-	(void)state;
 	fill();
 	begin_turn("a1");
 	rejected_ms = now_ms + 1;
@@ -157,9 +146,8 @@ static void a_rejection_counts_only_after_the_latest_nudge(void **state)
 	assert_int_equal(plan->n_lapsed, 1);
 }
 
-static void no_turn_lapses_while_filter_rejects_every_pod(void **state)
+static void no_turn_lapses_while_filter_rejects_every_pod(void **)
 {
-	(void)state;
 	fill();
 	begin_turn("a1");
 	is_paused = true;

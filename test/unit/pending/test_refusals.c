@@ -7,12 +7,11 @@ static struct {
 } offers[8];
 static size_t n_offers;
 
-static struct shk_node_set offered(void *context, const char *uid, struct shk_arena *arena)
+static struct shk_node_set offered(void *, const char *uid, struct shk_arena *arena)
 {
 	const struct shk_directory *directory = live->f.boot.state->current->directory;
 	struct shk_node_set set = {0};
 
-	(void)context;
 	for (size_t i = 0; i < n_offers; i++) {
 		if (strcmp(offers[i].name, uid) != 0)
 			continue;
@@ -49,9 +48,8 @@ static void let_turn_lapse(void)
 	assert_int_equal(plan->n_lapsed, 1);
 }
 
-static void a_pod_reserves_elsewhere_if_the_free_node_is_not_offered(void **state)
+static void a_pod_reserves_elsewhere_if_the_free_node_is_not_offered(void **)
 {
-	(void)state;
 	run("a-1", 2, "n2");
 	pend("v1", 4);
 	pend("a1", 4);
@@ -68,9 +66,8 @@ static void a_pod_reserves_elsewhere_if_the_free_node_is_not_offered(void **stat
 	assert_string_equal(turn("v1"), "n1");
 }
 
-static void a_group_moves_to_the_domain_that_was_offered(void **state)
+static void a_group_moves_to_the_domain_that_was_offered(void **)
 {
-	(void)state;
 	live_node(live, "n1", "\"zone\":\"z1\"", 4);
 	live_node(live, "n2", "\"zone\":\"z2\"", 4);
 	put("v1", 1, "", "Pending", ZONAL_GROUP);
@@ -84,9 +81,8 @@ static void a_group_moves_to_the_domain_that_was_offered(void **state)
 }
 
 /* A later extender may reject the planned zone, which shikirid cannot see. */
-static void a_member_may_leave_its_preferred_domain_after_two_lapses(void **state)
+static void a_member_may_leave_its_preferred_domain_after_two_lapses(void **)
 {
-	(void)state;
 	live_node(live, "n1", ZONE("z1"), 4);
 	live_node(live, "n2", ZONE("z2"), 4);
 	put("v1", 1, "", "Pending", GROUP("2"));
@@ -101,9 +97,8 @@ static void a_member_may_leave_its_preferred_domain_after_two_lapses(void **stat
 	assert_string_equal(filter_beside("v1", "n2", "n1"), "");
 }
 
-static void a_group_starts_only_when_each_member_was_offered_its_node(void **state)
+static void a_group_starts_only_when_each_member_was_offered_its_node(void **)
 {
-	(void)state;
 	put("a1", 4, "", "Pending", GROUP("2"));
 	put("a2", 4, "", "Pending", GROUP("2"));
 	offer("a1", "n1 n2");
@@ -121,9 +116,8 @@ static void a_group_starts_only_when_each_member_was_offered_its_node(void **sta
 }
 
 /* Otherwise the first member would go to the back of kube-scheduler's queue, behind the backlog. */
-static void members_that_failed_before_there_was_room_count_as_untried(void **state)
+static void members_that_failed_before_there_was_room_count_as_untried(void **)
 {
-	(void)state;
 	run("a-n1", 4, "n1");
 	run("a-n2", 4, "n2");
 	put_failed("a1", GROUP("2"), "", UNSCHEDULABLE("full"));
@@ -139,9 +133,8 @@ static void members_that_failed_before_there_was_room_count_as_untried(void **st
 }
 
 /* Its first member has been tried and offered its node. The other is further back in the queue. */
-static void a_rejection_that_waits_for_other_members_is_no_refusal(void **state)
+static void a_rejection_that_waits_for_other_members_is_no_refusal(void **)
 {
-	(void)state;
 	put("a1", 4, "", "Pending", GROUP("2"));
 	put("a2", 1, "", "Pending", GROUP("2"));
 	offer("a1", "n1 n2");
@@ -158,9 +151,8 @@ static void a_rejection_that_waits_for_other_members_is_no_refusal(void **state)
 }
 
 /* What kube-scheduler offers one member says nothing about a member unlike it. */
-static void unlike_members_all_have_to_be_tried(void **state)
+static void unlike_members_all_have_to_be_tried(void **)
 {
-	(void)state;
 	put("a1", 4, "", "Pending", GROUP("2"));
 	put("a2", 1, "", "Pending", GROUP("2"));
 	offer("a1", "n1");
@@ -172,9 +164,8 @@ static void unlike_members_all_have_to_be_tried(void **state)
 	assert_string_equal(filter("a1", "n1"), "");
 }
 
-static void a_group_with_too_few_offered_nodes_frees_them(void **state)
+static void a_group_with_too_few_offered_nodes_frees_them(void **)
 {
-	(void)state;
 	put("a1", 4, "", "Pending", GROUP("2"));
 	put("a2", 4, "", "Pending", GROUP("2"));
 	offer("a1", "n1");
@@ -188,9 +179,8 @@ static void a_group_with_too_few_offered_nodes_frees_them(void **state)
 	assert_string_equal(filter("a3", "n2"), "");
 }
 
-static void members_that_are_alike_trade_places(void **state)
+static void members_that_are_alike_trade_places(void **)
 {
-	(void)state;
 	put("a1", 4, "", "Pending", GROUP("2"));
 	put("a2", 4, "", "Pending", GROUP("2"));
 	offer("a2", "n1 n2");
@@ -200,11 +190,10 @@ static void members_that_are_alike_trade_places(void **state)
 }
 
 /* kube-scheduler offers nothing to a1 to a5. Two lapses put their tenant in debt. */
-static void a_sound_pod_passes_its_tenants_refused_pods(void **state)
+static void a_sound_pod_passes_its_tenants_refused_pods(void **)
 {
 	static const char *const refused[] = {"a1", "a2", "a3", "a4", "a5"};
 
-	(void)state;
 	run("v-1", 4, "n1");
 	run("v-2", 3, "n2");
 	for (size_t i = 0; i < 5; i++) {
@@ -222,9 +211,8 @@ static void a_sound_pod_passes_its_tenants_refused_pods(void **state)
 	assert_false(entry("a4")->has_lapsed);
 }
 
-static void a_refused_pod_keeps_no_quota(void **state)
+static void a_refused_pod_keeps_no_quota(void **)
 {
-	(void)state;
 	run("a-1", 2, "n2");
 	pend("v1", 4);
 	offer("v1", "");
@@ -237,9 +225,8 @@ static void a_refused_pod_keeps_no_quota(void **state)
 	assert_true(entry("v2")->is_entitled);
 }
 
-static void a_drained_node_gets_three_turns_and_no_other_is_drained(void **state)
+static void a_drained_node_gets_three_turns_and_no_other_is_drained(void **)
 {
-	(void)state;
 	run("a-1", 2, "n1");
 	run("a-2", 3, "n2");
 	pend("v1", 4);

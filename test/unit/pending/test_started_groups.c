@@ -1,18 +1,15 @@
 /* A nomination counts before its victims have gone. It must leave no group partly bound. */
 #include "fixture.h"
 
-static bool is_never_idle(void *context, const struct shk_alloc *alloc)
+static bool is_never_idle(void *, const struct shk_alloc *)
 {
-	(void)context;
-	(void)alloc;
 	return false;
 }
 
-static void reclaim_waits_until_the_group_is_bound(void **state)
+static void reclaim_waits_until_the_group_is_bound(void **)
 {
 	static const struct shk_reclaim_input input = {.is_idle = is_never_idle};
 
-	(void)state;
 	reclaim = &input;
 	run("a-1", 3, "n1");
 	put("a1", 4, "n2", "Running", GROUP("2"));
@@ -28,9 +25,8 @@ static void reclaim_waits_until_the_group_is_bound(void **state)
 	assert_string_equal(plan->reclaims->victims->name, "a-1");
 }
 
-static void a_started_group_takes_quota_before_a_nomination(void **state)
+static void a_started_group_takes_quota_before_a_nomination(void **)
 {
-	(void)state;
 	fixture_apply(
 	    &live->f,
 	    TENANT("vision", "{namespaces: [v], quota: {gpuEquivalents: {ceiling: \"5\"}}}"), false,
@@ -49,9 +45,8 @@ static void a_started_group_takes_quota_before_a_nomination(void **state)
 }
 
 /* Both tenants are within their guarantee, and v1 is idle until v2 runs. */
-static void a_started_group_reserves_before_other_guarantees_start(void **state)
+static void a_started_group_reserves_before_other_guarantees_start(void **)
 {
-	(void)state;
 	fixture_apply(&live->f, AUDIO("{guaranteed: 4, lendable: 4}"), false, false);
 	put("v1", 1, "n1", "Running", GROUP("2"));
 	live_node(live, "n1", "", 1);

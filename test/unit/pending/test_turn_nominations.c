@@ -35,9 +35,8 @@ static void nominate(void)
 	assert_int_equal(plan->withdrawals.n, 0);
 }
 
-static void test_it_is_no_hold_and_ends_with_the_turn(void **state)
+static void test_it_is_no_hold_and_ends_with_the_turn(void **)
 {
-	(void)state;
 	nominate();
 	assert_null(shk_edition_nomination(plan->edition, "a1"));
 	replan(SHK_TURN_MS);
@@ -49,9 +48,8 @@ static void test_it_is_no_hold_and_ends_with_the_turn(void **state)
 	assert_string_equal(filter("a2", "n2"), "");
 }
 
-static void test_a_turn_is_not_nominated_twice(void **state)
+static void test_a_turn_is_not_nominated_twice(void **)
 {
-	(void)state;
 	nominate();
 	put_tried("a1", "refused", "", "n2");
 	replan(1);
@@ -62,9 +60,8 @@ static void test_a_turn_is_not_nominated_twice(void **state)
 	assert_false(entry("a1")->members->needs_nomination);
 }
 
-static void test_the_turn_lasts_while_the_scheduler_updates_other_pods(void **state)
+static void test_the_turn_lasts_while_the_scheduler_updates_other_pods(void **)
 {
-	(void)state;
 	nominate();
 	put_tried("a2", "full", "", NULL);
 	replan(SHK_TURN_MS);
@@ -91,9 +88,8 @@ static void free_for_group(int on_n1, int on_n2)
 	assert_int_equal(entry("a1")->state, SHK_ENTRY_TURN);
 }
 
-static void test_a_group_on_one_node_is_nominated_whole(void **state)
+static void test_a_group_on_one_node_is_nominated_whole(void **)
 {
-	(void)state;
 	free_for_group(0, 2);
 	assert_true(entry("a1")->members[0].needs_nomination);
 	put_member("a1", GROUP("2"), "full", "n2", "n2");
@@ -103,9 +99,8 @@ static void test_a_group_on_one_node_is_nominated_whole(void **state)
 	assert_int_equal(plan->withdrawals.n, 0);
 }
 
-static void test_a_group_on_several_nodes_is_not_nominated(void **state)
+static void test_a_group_on_several_nodes_is_not_nominated(void **)
 {
-	(void)state;
 	free_for_group(1, 1);
 	assert_false(entry("a1")->members[0].needs_nomination);
 	assert_false(entry("a1")->members[1].needs_nomination);
@@ -129,24 +124,21 @@ static const char *filter_before_the_next_plan(void)
 	return filter("a0", "n1");
 }
 
-static void test_a_preemptor_needs_no_turn_on_its_node(void **state)
+static void test_a_preemptor_needs_no_turn_on_its_node(void **)
 {
-	(void)state;
 	assert_string_equal(filter_before_the_next_plan(), "");
 }
 
-static void test_it_needs_one_while_a_group_is_being_bound(void **state)
+static void test_it_needs_one_while_a_group_is_being_bound(void **)
 {
-	(void)state;
 	put("a1", 1, "", "Pending", GROUP("2"));
 	put("a2", 1, "", "Pending", GROUP("2"));
 	assert_string_equal(filter_before_the_next_plan(), "Queued");
 }
 
 /* a1 will have the quota of the pod that leaves another node. */
-static void test_a_preemptor_counts_an_eviction_on_any_node_once(void **state)
+static void test_a_preemptor_counts_an_eviction_on_any_node_once(void **)
 {
-	(void)state;
 	fixture_apply(&live->f, AUDIO("{ceiling: \"3\"}"), false, false);
 	run("a-victim", 2, "n1");
 	put_preemptor("a1", 2, "n2");

@@ -33,9 +33,8 @@ static bool is_spared_beside(struct shk_hold hold)
 
 #define RECLAIM .is_claim = true, .against = INT64_MAX
 
-static void test_only_its_tenants_reclaim_for_a_lower_priority_on_its_node(void **state)
+static void test_only_its_tenants_reclaim_for_a_lower_priority_on_its_node(void **)
 {
-	(void)state;
 	put_with("first", 1, "n2", "Running", "", "\"priority\":5,");
 	run("young", 1, "n1");
 	put_with("large", 4, "", "Pending", ",\"creationTimestamp\":\"1970-01-01T00:01:00Z\"",
@@ -73,9 +72,8 @@ static bool is_planned_as_reclaim(const char *name, bool is_entitled)
 	return result.steps[0].alloc->has_reclaimed;
 }
 
-static void test_a_plan_counts_if_it_evicts_for_a_guarantee(void **state)
+static void test_a_plan_counts_if_it_evicts_for_a_guarantee(void **)
 {
-	(void)state;
 	run("a-borrower", 3, "n1");
 	pend("small", 1);
 	put_with("large", 4, "", "Pending", ",\"creationTimestamp\":\"1970-01-01T00:01:00Z\"",

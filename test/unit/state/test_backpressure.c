@@ -10,27 +10,23 @@
 static struct shk_bindings bindings;
 static struct shk_bindings_env env;
 
-static bool take_request(void *context, const struct shk_kube_request *request)
+static bool take_request(void *, const struct shk_kube_request *)
 {
-	(void)context;
-	(void)request;
 	return true;
 }
 
-static int set_up(void **state)
+static int set_up(void **)
 {
-	(void)state;
 	bindings = (struct shk_bindings){0};
 	env =
 	    (struct shk_bindings_env){.now_ms = 1, .timeout_ms = TIMEOUT_MS, .send = take_request};
 	return 0;
 }
 
-static int tear_down(void **state)
+static int tear_down(void **)
 {
 	struct shk_command *answered = NULL;
 
-	(void)state;
 	shk_bindings_fini(&bindings, &(struct shk_bind_end){.text = ""}, &answered);
 	shk_command_answer_all(answered);
 	return 0;
@@ -75,9 +71,8 @@ static bool is_released(int64_t now_ms)
 	return is_answered;
 }
 
-static void the_window_follows_the_api_server(void **state)
+static void the_window_follows_the_api_server(void **)
 {
-	(void)state;
 	assert_int_equal(post_window(TIMEOUT_MS - 1), 32);
 	assert_int_equal(post_window(TIMEOUT_MS), 32);
 	assert_int_equal(post_window(TIMEOUT_MS), 4);
@@ -89,9 +84,8 @@ static void the_window_follows_the_api_server(void **state)
 }
 
 /* An uncertain Binding may rest for long, and must not stop the scheduler meanwhile. */
-static void filter_waits_for_room_or_its_timeout(void **state)
+static void filter_waits_for_room_or_its_timeout(void **)
 {
-	(void)state;
 	for (int i = 0; i < 32; i++)
 		apply(i, SHK_OP_SEND, NULL);
 	shk_bindings_hold(&bindings, shk_command_new(SHK_COMMAND_AWAIT_BINDS, NULL, NULL), 100);
@@ -103,14 +97,13 @@ static void filter_waits_for_room_or_its_timeout(void **state)
 	assert_true(is_released(102));
 }
 
-static void a_bind_waits_longer_but_not_for_the_schedulers_timeout(void **state)
+static void a_bind_waits_longer_but_not_for_the_schedulers_timeout(void **)
 {
 	static const int64_t cases[][3] = {
 	    {4000, 0, 4000},     {4000, 1000, 5000},    {4000, 60000, 8000},
 	    {7000, 60000, 9000}, {20000, 60000, 20000},
 	};
 
-	(void)state;
 	for (int i = 0; i < (int)(sizeof cases / sizeof cases[0]); i++) {
 		struct shk_command *command = shk_command_new(SHK_COMMAND_BIND, NULL, NULL);
 

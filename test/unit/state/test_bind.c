@@ -259,13 +259,12 @@ static void the_ledger_may_know_more_after_it_was_opened_again(void **state)
 
 #define N_PODS 40
 
-static void quota_admits_exactly_what_it_has(void **state)
+static void quota_admits_exactly_what_it_has(void **)
 {
 	struct shk_command *commands[N_PODS];
 	struct fixture f;
 	size_t n_bound = 0;
 
-	(void)state;
 	fixture_init(&f);
 	for (int i = 0; i < 8; i++)
 		fixture_cards(&f, (char[]){'n', (char)('0' + i), '\0'}, 8);

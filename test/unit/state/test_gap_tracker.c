@@ -89,9 +89,8 @@ static void a_gap_lasts_until_the_pods_that_a_list_lacks_are_settled(void **stat
 	assert_false(l->f.env.is_in_gap);
 }
 
-static enum shk_status fail_to_write(struct shk_ledger *ledger, struct shk_error *err)
+static enum shk_status fail_to_write(struct shk_ledger *, struct shk_error *err)
 {
-	(void)ledger;
 	return shk_error_set(err, SHK_E_FULL, "the disk is full");
 }
 

@@ -13,11 +13,9 @@
 static struct shk_jobs jobs;
 static struct shk_buf slices;
 
-static enum shk_status note_slice(struct shk_job *job, struct shk_ledger *ledger, bool *ret_done,
-				  struct shk_error *err)
+static enum shk_status note_slice(struct shk_job *job, struct shk_ledger *, bool *ret_done,
+				  struct shk_error *)
 {
-	(void)ledger;
-	(void)err;
 	shk_buf_puts(&slices, job->command->caller.request_id);
 	*ret_done = false;
 	return SHK_OK;
@@ -41,26 +39,23 @@ static void assert_slices(const char *expected)
 	assert_string_equal(slices.data, expected);
 }
 
-static int tear_down(void **state)
+static int tear_down(void **)
 {
-	(void)state;
 	shk_jobs_cancel(&jobs, "stopping");
 	shk_buf_fini(&slices);
 	return 0;
 }
 
-static void callers_take_turns(void **state)
+static void callers_take_turns(void **)
 {
-	(void)state;
 	add("busy", "a", 0, NULL);
 	add("busy", "b", 0, NULL);
 	add("other", "X", 0, NULL);
 	assert_slices("aXbXaXbX");
 }
 
-static void one_caller_cannot_fill_the_queue(void **state)
+static void one_caller_cannot_fill_the_queue(void **)
 {
-	(void)state;
 	for (int i = 0; i < 40; i++)
 		add("busy", "a", 0, NULL);
 	add("other", "X", 0, NULL);
@@ -68,9 +63,8 @@ static void one_caller_cannot_fill_the_queue(void **state)
 	assert_slices("aXaX");
 }
 
-static void without_memory_only_the_largest_and_the_small_go_on(void **state)
+static void without_memory_only_the_largest_and_the_small_go_on(void **)
 {
-	(void)state;
 	add("a", "a", 40 * MIB, NULL);
 	add("b", "b", 100 * MIB, NULL);
 	assert_slices("abab");
@@ -79,22 +73,19 @@ static void without_memory_only_the_largest_and_the_small_go_on(void **state)
 	assert_slices("bdbd");
 }
 
-static void ignore(struct shk_answer *answer)
+static void ignore(struct shk_answer *)
 {
-	(void)answer;
 }
 
-static bool has_gone(const struct shk_answer *answer)
+static bool has_gone(const struct shk_answer *)
 {
-	(void)answer;
 	return true;
 }
 
-static void an_abandoned_job_ends(void **state)
+static void an_abandoned_job_ends(void **)
 {
 	struct shk_answer answer = {.done = ignore, .is_abandoned = has_gone};
 
-	(void)state;
 	add("a", "a", 0, &answer);
 	add("b", "b", 0, NULL);
 	jobs.first->next_look_ms = 0;

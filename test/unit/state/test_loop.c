@@ -39,23 +39,16 @@ static enum shk_status faulty_commit(struct shk_ledger *ledger, struct shk_error
 	return shk_error_set(err, SHK_E_IO, "the disk is gone");
 }
 
-static void ignore_end(void *context, const char *uid)
+static void ignore_end(void *, const char *)
 {
-	(void)context;
-	(void)uid;
 }
 
-static void ignore_bind(void *context, const struct shk_command *bind)
+static void ignore_bind(void *, const struct shk_command *)
 {
-	(void)context;
-	(void)bind;
 }
 
-static void ignore_notes(void *context, const struct shk_note *notes, size_t n)
+static void ignore_notes(void *, const struct shk_note *, size_t)
 {
-	(void)context;
-	(void)notes;
-	(void)n;
 }
 
 static void rig_start(struct rig *rig, int n_pods)
@@ -116,12 +109,11 @@ static int64_t used(struct rig *rig)
 	return sum;
 }
 
-static void answers_after_it_published(void **state)
+static void answers_after_it_published(void **)
 {
 	struct waited waited;
 	struct rig rig;
 
-	(void)state;
 	rig_start(&rig, 1);
 	submit_bind(&rig, &waited, 0);
 	assert_true(waited_for(&waited));
@@ -133,13 +125,12 @@ static void answers_after_it_published(void **state)
 
 #define FLOOD (SHK_QUEUE_MAX + SHK_BATCH_MAX + 8)
 
-static void a_full_queue_answers_at_once(void **state)
+static void a_full_queue_answers_at_once(void **)
 {
 	struct waited *waited = calloc(FLOOD, sizeof *waited);
 	size_t n_refused = 0;
 	struct rig rig;
 
-	(void)state;
 	assert_non_null(waited);
 	rig_start(&rig, 1);
 	atomic_store(&block_commits, true);
@@ -171,12 +162,11 @@ static void wait_until_ready(struct rig *rig, bool ready)
 	assert_int_equal(shk_loop_health(rig->loop).ledger_ok, ready);
 }
 
-static void mends_itself_after_a_failed_commit(void **state)
+static void mends_itself_after_a_failed_commit(void **)
 {
 	struct waited waited;
 	struct rig rig;
 
-	(void)state;
 	rig_start(&rig, 2);
 	shk_log_setup((enum shk_log_level)(SHK_LOG_ERROR + 1), true);
 	atomic_store(&fail_commits, 1);
@@ -197,7 +187,7 @@ static void mends_itself_after_a_failed_commit(void **state)
 }
 
 /* What was answered rests on the ledger that failed, so no other may take its place. */
-static void takes_no_other_ledger_for_the_one_that_failed(void **state)
+static void takes_no_other_ledger_for_the_one_that_failed(void **)
 {
 	char aside[140];
 	char log[140];
@@ -205,7 +195,6 @@ static void takes_no_other_ledger_for_the_one_that_failed(void **state)
 	struct waited waited;
 	struct rig rig;
 
-	(void)state;
 	rig_start(&rig, 2);
 	(void)snprintf(aside, sizeof aside, "%s.aside", rig.ledger);
 	(void)snprintf(log, sizeof log, "%s-wal", rig.ledger);
@@ -227,12 +216,11 @@ static void takes_no_other_ledger_for_the_one_that_failed(void **state)
 	rig_stop(&rig);
 }
 
-static void queued_commands_are_finished_at_the_end(void **state)
+static void queued_commands_are_finished_at_the_end(void **)
 {
 	struct waited waited[12];
 	struct rig rig;
 
-	(void)state;
 	rig_start(&rig, 12);
 	atomic_store(&block_commits, true);
 	for (int i = 0; i < 12; i++)
@@ -247,7 +235,7 @@ static void queued_commands_are_finished_at_the_end(void **state)
 	rig_stop(&rig);
 }
 
-static void jobs_run_between_batches(void **state)
+static void jobs_run_between_batches(void **)
 {
 	struct shk_command *verify = shk_command_new(SHK_COMMAND_VERIFY, NULL, NULL);
 	struct shk_command *backup = shk_command_new(SHK_COMMAND_BACKUP, NULL, NULL);
@@ -255,7 +243,6 @@ static void jobs_run_between_batches(void **state)
 	char path[160];
 	struct rig rig;
 
-	(void)state;
 	rig_start(&rig, 2);
 	(void)snprintf(path, sizeof path, "%s/copy.db", rig.f.directory);
 	backup->path = shk_arena_strdup(&backup->arena, path);
@@ -310,14 +297,13 @@ static void *work(void *context)
 	return NULL;
 }
 
-static void threads_bind_what_there_is_and_no_more(void **state)
+static void threads_bind_what_there_is_and_no_more(void **)
 {
 	struct worker workers[THREADS];
 	pthread_t threads[THREADS];
 	struct rig rig;
 	int bound = 0;
 
-	(void)state;
 	rig_start(&rig, THREADS * EACH);
 	for (int i = 0; i < THREADS; i++) {
 		workers[i] = (struct worker){.rig = &rig, .number = i};

@@ -9,16 +9,14 @@
 
 static struct shk_queue queue;
 
-static int set_up(void **state)
+static int set_up(void **)
 {
-	(void)state;
 	shk_queue_init(&queue);
 	return 0;
 }
 
-static int tear_down(void **state)
+static int tear_down(void **)
 {
-	(void)state;
 	shk_queue_fini(&queue);
 	return 0;
 }
@@ -44,13 +42,12 @@ static size_t fill(enum shk_command_kind kind)
 	}
 }
 
-static void facts_leave_room_for_callers(void **state)
+static void facts_leave_room_for_callers(void **)
 {
 	struct shk_command *reply = command(SHK_COMMAND_REPLY);
 	struct shk_command *batch[2];
 	bool over;
 
-	(void)state;
 	assert_int_equal(fill(SHK_COMMAND_FACTS), SHK_QUEUE_FACTS);
 	assert_int_equal(fill(SHK_COMMAND_BIND), SHK_QUEUE_MAX - SHK_QUEUE_FACTS);
 	shk_queue_reply(&queue, reply); /* always */
@@ -62,13 +59,12 @@ static void facts_leave_room_for_callers(void **state)
 	shk_command_free(batch[1]);
 }
 
-static void a_long_list_waits_for_the_state_thread(void **state)
+static void a_long_list_waits_for_the_state_thread(void **)
 {
 	struct shk_command *pages[2];
 	struct shk_command *taken;
 	bool over;
 
-	(void)state;
 	for (size_t i = 0; i < 2; i++) {
 		pages[i] = command(SHK_COMMAND_FACTS);
 		pages[i]->facts = shk_facts_new();
@@ -83,13 +79,12 @@ static void a_long_list_waits_for_the_state_thread(void **state)
 	assert_int_equal(shk_queue_put(&queue, pages[1]), SHK_QUEUE_TAKEN);
 }
 
-static void what_waits_is_taken_before_the_end(void **state)
+static void what_waits_is_taken_before_the_end(void **)
 {
 	struct shk_command *batch[4];
 	struct shk_command *late = command(SHK_COMMAND_BIND);
 	bool over;
 
-	(void)state;
 	assert_int_equal(shk_queue_put(&queue, command(SHK_COMMAND_BIND)), SHK_QUEUE_TAKEN);
 	shk_queue_stop(&queue);
 	assert_int_equal(shk_queue_put(&queue, late), SHK_QUEUE_IS_STOPPING);
@@ -103,12 +98,11 @@ static void what_waits_is_taken_before_the_end(void **state)
 	assert_true(over);
 }
 
-static void an_empty_queue_is_waited_for_and_no_longer(void **state)
+static void an_empty_queue_is_waited_for_and_no_longer(void **)
 {
 	struct shk_command *batch[1];
 	bool over;
 
-	(void)state;
 	assert_int_equal(shk_queue_take(&queue, batch, 1, 1, &over), 0);
 	assert_false(over);
 }
@@ -150,9 +144,8 @@ static void assert_gathered(enum shk_urgency urgency, size_t n_queued)
 	assert_int_equal(queue.urgency, SHK_URGENCY_CONFIRMATION);
 }
 
-static void confirmations_wait_for_the_next_bind(void **state)
+static void confirmations_wait_for_the_next_bind(void **)
 {
-	(void)state;
 	put_reply(SHK_KUBE_BIND, SHK_KUBE_OK);
 	put_pod(SHK_FACT_PUT, (struct shk_pod){.node_name = "n", .phase = SHK_PHASE_RUNNING});
 	assert_int_equal(queue.urgency, SHK_URGENCY_CONFIRMATION);
@@ -162,9 +155,8 @@ static void confirmations_wait_for_the_next_bind(void **state)
 	assert_gathered(SHK_URGENCY_BIND, 3);
 }
 
-static void what_changes_a_decision_does_not_wait(void **state)
+static void what_changes_a_decision_does_not_wait(void **)
 {
-	(void)state;
 	put_pod(SHK_FACT_PUT, (struct shk_pod){.phase = SHK_PHASE_PENDING});
 	assert_gathered(SHK_URGENCY_OTHER, 1);
 	put_pod(SHK_FACT_PUT, (struct shk_pod){.node_name = "n", .phase = SHK_PHASE_SUCCEEDED});

@@ -32,13 +32,12 @@ static void restart_with_nodes(struct fixture *f)
 }
 
 /* kubelet admits no such pod, whoever put it there; it must not keep the others waiting. */
-static void a_placed_pod_that_cannot_be_counted_is_passed_over(void **state)
+static void a_placed_pod_that_cannot_be_counted_is_passed_over(void **)
 {
 	static const char *const amounts[] = {"\"0.5\"", "\"-1\"", "\"abc\"", "1000000000000"};
 	struct fixture f;
 	char ledger[128];
 
-	(void)state;
 	open_file(&f, ledger);
 	for (size_t i = 0; i < sizeof amounts / sizeof amounts[0]; i++) {
 		char item[512];
@@ -60,7 +59,7 @@ static void a_placed_pod_that_cannot_be_counted_is_passed_over(void **state)
 	fixture_fini(&f);
 }
 
-static void rows_follow_the_file(void **state)
+static void rows_follow_the_file(void **)
 {
 	/* Each pod is bound to n1 before; then the file says: */
 	static const struct {
@@ -82,7 +81,6 @@ static void rows_follow_the_file(void **state)
 	struct fixture f;
 	char ledger[128];
 
-	(void)state;
 	open_file(&f, ledger);
 	for (size_t i = 0; i < n; i++)
 		fixture_pod(&f, "v", cases[i].uid, cases[i].uid, GPU, 1, "", "");
@@ -119,12 +117,11 @@ static void rows_follow_the_file(void **state)
 	fixture_fini(&f);
 }
 
-static void the_same_name_with_another_uid_is_another_pod(void **state)
+static void the_same_name_with_another_uid_is_another_pod(void **)
 {
 	struct fixture f;
 	char ledger[128];
 
-	(void)state;
 	open_file(&f, ledger);
 	fixture_pod(&f, "v", "web-0", "old", GPU, 1, "", "");
 	fixture_boot(&f);
@@ -155,12 +152,11 @@ static void running(struct fixture *f, const char *uid, const char *created)
 	fixture_raw(f, item);
 }
 
-static void strangers_are_classed_by_age_then_uid(void **state)
+static void strangers_are_classed_by_age_then_uid(void **)
 {
 	struct fixture f;
 	char ledger[128];
 
-	(void)state;
 	open_file(&f, ledger);
 	running(&f, "a-young", "2026-03-01T00:00:00Z");
 	running(&f, "c-same-age", "2026-02-01T00:00:00Z");
@@ -183,12 +179,11 @@ static void strangers_are_classed_by_age_then_uid(void **state)
 	fixture_fini(&f);
 }
 
-static void alarms_count_mixed_pools_and_deficits(void **state)
+static void alarms_count_mixed_pools_and_deficits(void **)
 {
 	struct fixture f;
 	struct shk_alarms alarms;
 
-	(void)state;
 	fixture_init(&f);
 	fixture_shared(&f, "s1", 1, 4);
 	fixture_cards(&f, "n1", 2);
@@ -202,13 +197,12 @@ static void alarms_count_mixed_pools_and_deficits(void **state)
 	fixture_fini(&f);
 }
 
-static void cordons_survive_a_restart(void **state)
+static void cordons_survive_a_restart(void **)
 {
 	struct fixture f;
 	char ledger[128];
 	struct shk_command *command = shk_command_new(SHK_COMMAND_CORDON, NULL, NULL);
 
-	(void)state;
 	open_file(&f, ledger);
 	fixture_pod(&f, "v", "p1", "u1", GPU, 1, "", "");
 	fixture_boot(&f);
@@ -222,12 +216,11 @@ static void cordons_survive_a_restart(void **state)
 	fixture_fini(&f);
 }
 
-static void bad_inputs_say_what_and_where(void **state)
+static void bad_inputs_say_what_and_where(void **)
 {
 	struct fixture f;
 	struct shk_error err = {0};
 
-	(void)state;
 	fixture_init(&f);
 	assert_int_equal(fixture_try_boot(&f, &err), SHK_E_INPUT);
 	assert_non_null(strstr(err.text, "snapshot.json: the snapshot has no nodes"));

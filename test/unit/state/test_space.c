@@ -26,9 +26,8 @@ static struct shk_space assess(int64_t volume_mib, int64_t file_mib, int64_t day
 	return space;
 }
 
-static void low_by_bytes(void **state)
+static void low_by_bytes(void **)
 {
-	(void)state;
 	assert_false(assess(257, 1, 0, false).is_low);
 	assert_true(assess(256, 1, 0, false).is_low);
 	assert_true(assess(384, 1, 0, true).is_low);
@@ -36,9 +35,8 @@ static void low_by_bytes(void **state)
 }
 
 /* At 13 MiB a day, the last backup fits 2Gi on day 78. */
-static void low_a_month_before_backups_stop(void **state)
+static void low_a_month_before_backups_stop(void **)
 {
-	(void)state;
 	assert_false(assess(2048, 45 * 13, 13, false).is_low);
 	assert_true(assess(2048, 46 * 13, 13, false).is_low);
 	assert_true(assess(2048, 46 * 13, 13, false).recommended_bytes == 16384 * MIB);
@@ -46,9 +44,8 @@ static void low_a_month_before_backups_stop(void **state)
 	assert_false(assess(10500, 400 * 13, 13, false).is_low);
 }
 
-static void the_recommended_size_lasts(void **state)
+static void the_recommended_size_lasts(void **)
 {
-	(void)state;
 	for (int64_t day_mib = 1; day_mib < 300; day_mib += 7) {
 		int64_t volume_mib = assess(2048, day_mib, day_mib, false).recommended_bytes / MIB;
 
@@ -57,14 +54,13 @@ static void the_recommended_size_lasts(void **state)
 	}
 }
 
-static void memory_has_room(void **state)
+static void memory_has_room(void **)
 {
 	const struct shk_ledger_options options = {.path = ":memory:", .now_s = 1800000000};
 	struct shk_space space = {.is_low = true};
 	struct shk_ledger *ledger;
 	struct shk_error err;
 
-	(void)state;
 	assert_int_equal(shk_ledger_open(&options, &ledger, &err), SHK_OK);
 	shk_space_look(&space, ledger, 1800000001, KEEP_S);
 	assert_true(space.free_bytes == INT64_MAX);

@@ -9,9 +9,8 @@
 
 #define HOUR 3600
 
-static void ignore(struct shk_answer *answer)
+static void ignore(struct shk_answer *)
 {
-	(void)answer;
 }
 
 /* What the API would say, of the time since the first pod came. */
@@ -158,7 +157,7 @@ static void rounded_items_add_up(void **state)
 				"p3", "0.001") "],\"total\":{" SUMS("0.001", "0.044", "0.002") END);
 }
 
-static void too_many_rows_are_refused(void **state)
+static void too_many_rows_are_refused(void **)
 {
 	const struct shk_usage_query query = {.by = {[SHK_USAGE_POD] = true}};
 	const struct shk_ledger_account account = {.tenant = "vision", .namespace_ = "v"};
@@ -166,7 +165,6 @@ static void too_many_rows_are_refused(void **state)
 	struct shk_usage *usage = shk_usage_new(&command->arena, &query);
 	char name[24];
 
-	(void)state;
 	command->usage = usage;
 	for (size_t i = 0; i <= SHK_USAGE_MOST_ROWS; i++) {
 		assert_false(usage->is_too_large);
@@ -179,7 +177,7 @@ static void too_many_rows_are_refused(void **state)
 	shk_command_free(command);
 }
 
-static void long_names_lower_the_limit(void **state)
+static void long_names_lower_the_limit(void **)
 {
 	const struct shk_usage_query query = {
 	    .by = {[SHK_USAGE_POD] = true, [SHK_USAGE_WORKLOAD] = true}};
@@ -189,7 +187,6 @@ static void long_names_lower_the_limit(void **state)
 	const struct shk_ledger_item item = {
 	    .account = &account, .pod = name, .workload = name, .period = {0, 1}, .parts = {1}};
 
-	(void)state;
 	command->usage = shk_usage_new(&command->arena, &query);
 	for (size_t i = 0; i < SHK_USAGE_MOST_ROWS / 2; i++) {
 		(void)snprintf(name, sizeof name, "%-253zu", i);

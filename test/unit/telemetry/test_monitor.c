@@ -38,7 +38,7 @@ static void serve_one(int listener)
 	assert_int_equal(close(connection), 0);
 }
 
-static void scrapes_reach_the_metrics(void **state)
+static void scrapes_reach_the_metrics(void **)
 {
 	char flag[64];
 	const char *urls[] = {flag};
@@ -46,7 +46,6 @@ static void scrapes_reach_the_metrics(void **state)
 	struct shk_service *service;
 	struct fixture f;
 
-	(void)state;
 	fixture_init(&f);
 	fixture_cards(&f, "n1", 1);
 	fixture_pod(&f, "a", "p", "u1", GPU, 1, "\"nodeName\":\"n1\"", "Running");
@@ -68,7 +67,7 @@ static void scrapes_reach_the_metrics(void **state)
 	fixture_fini(&f);
 }
 
-static void requests_read_a_slow_plan_that_the_thread_renews(void **state)
+static void requests_read_a_slow_plan_that_the_thread_renews(void **)
 {
 	static const struct shk_amount gpu = {.resource = GPU, .count = 1};
 	struct shk_repartition plan = {.node = "n1",
@@ -81,7 +80,6 @@ static void requests_read_a_slow_plan_that_the_thread_renews(void **state)
 	struct shk_service *service;
 	struct fixture f;
 
-	(void)state;
 	fixture_init(&f);
 	fixture_cards(&f, "n1", 1);
 	fixture_boot(&f);

@@ -317,9 +317,8 @@ static void a_gpu_that_the_exporter_lacks_is_reported(void **state)
 			    "");
 }
 
-static void the_timeout_grows_with_the_interval(void **state)
+static void the_timeout_grows_with_the_interval(void **)
 {
-	(void)state;
 	assert_int_equal(shk_scrape_timeout_ms(100), 10000);
 	assert_int_equal(shk_scrape_timeout_ms(30000), 20000);
 }
@@ -552,7 +551,7 @@ static void a_malformed_row_is_no_fault(void **state)
 	    "GPU 0 (GPU-0): XID 79\n");
 }
 
-static void the_suggested_profile_holds_memory_and_activity(void **state)
+static void the_suggested_profile_holds_memory_and_activity(void **)
 {
 	static const struct {
 		const char *profile;
@@ -566,7 +565,6 @@ static void the_suggested_profile_holds_memory_and_activity(void **state)
 	};
 	double saved;
 
-	(void)state;
 	for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
 		const struct shk_activity row = {.model = "NVIDIA-H100-80GB-HBM3",
 						 .profile = cases[i].profile,

@@ -82,7 +82,7 @@ static void test_every_kind(void **state)
 	assert_false(c->resource_quotas[0].is_scoped);
 }
 
-static void test_scoped_quotas(void **state)
+static void test_scoped_quotas(void **)
 {
 	static const struct {
 		const char *spec;
@@ -106,10 +106,9 @@ static void test_scoped_quotas(void **state)
 		assert_int_equal(scene.cluster.resource_quotas[0].is_scoped, cases[i].is_scoped);
 		shk_arena_fini(&scene.arena);
 	}
-	(void)state;
 }
 
-static void test_forms(void **state)
+static void test_forms(void **)
 {
 	static const struct {
 		const char *text;
@@ -154,7 +153,6 @@ static void test_forms(void **state)
 				 scene.cluster.n_nodes);
 		shk_arena_fini(&scene.arena);
 	}
-	(void)state;
 }
 
 static void test_files_merge(void **state)
@@ -211,7 +209,7 @@ static void test_duplicates_of_the_other_kinds(void **state)
 	}
 }
 
-static void test_refusals(void **state)
+static void test_refusals(void **)
 {
 	static const struct {
 		const char *text;
@@ -281,7 +279,6 @@ static void test_refusals(void **state)
 			     cases[i].text);
 		shk_arena_fini(&scene.arena);
 	}
-	(void)state;
 }
 
 static void expect_limit(struct scene *scene, struct shk_buf *text, const char *words)
@@ -347,7 +344,7 @@ static void test_many_items(void **state)
 }
 
 /* More values than one object may have, with the kind after the items as kubectl prints it. */
-static void test_large_snapshots(void **state)
+static void test_large_snapshots(void **)
 {
 	enum { MANY = 2100 };
 	static const struct {
@@ -376,7 +373,6 @@ static void test_large_snapshots(void **state)
 		shk_buf_fini(&text);
 		shk_arena_fini(&scene.arena);
 	}
-	(void)state;
 }
 
 static void test_objects_are_counted_not_their_keys(void **state)
@@ -400,7 +396,7 @@ static void test_objects_are_counted_not_their_keys(void **state)
 #define YAML_PODS                                                                                  \
 	"apiVersion: v1\nitems:\n- metadata: {name: p, namespace: a, uid: u}\nkind: PodList\n"
 
-static void test_concatenated_lists(void **state)
+static void test_concatenated_lists(void **)
 {
 	static const char *const texts[] = {
 	    LIST(NODE("n", "1")) LIST(POD("a", "p", "u")),
@@ -422,7 +418,6 @@ static void test_concatenated_lists(void **state)
 			fail_msg("%s", texts[i]);
 		shk_arena_fini(&scene.arena);
 	}
-	(void)state;
 }
 
 static void expect_yaml_limit(struct scene *scene, struct shk_buf *text, const char *words)

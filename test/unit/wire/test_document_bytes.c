@@ -95,12 +95,11 @@ static const struct shk_document *decode(const char *text, struct shk_arena *are
 	return documents;
 }
 
-static void every_kind_keeps_its_bytes(void **state)
+static void every_kind_keeps_its_bytes(void **)
 {
 	bool is_pinned[SHK_DOCUMENT_KIND_COUNT] = {false};
 	struct shk_arena arena = {0};
 
-	(void)state;
 	for (size_t i = 0; i < N(specs); i++) {
 		const char *encoded = document_text(specs[i].kind, specs[i].encoded, &arena);
 		const struct shk_document *document = decode(encoded, &arena);

@@ -16,11 +16,10 @@ static const char *conflict(struct town *town)
 	return shk_arena_printf(&town->arena, "%s: %s", object, detail);
 }
 
-static void conflicts_are_named(void **state)
+static void conflicts_are_named(void **)
 {
 	struct town town;
 
-	(void)state;
 	town_open(&town);
 	town_tenant(&town, "one", NULL, "ns");
 	assert_string_equal(conflict(&town), "");
@@ -44,7 +43,7 @@ static void conflicts_are_named(void **state)
 	town_close(&town);
 }
 
-static void selectors_go_by_protected_labels(void **state)
+static void selectors_go_by_protected_labels(void **)
 {
 	static const struct shk_requirement ours = {.key = "shikiri.dev/team",
 						    .op = SHK_SELECTOR_EXISTS};
@@ -55,7 +54,6 @@ static void selectors_go_by_protected_labels(void **state)
 	struct town town;
 	struct town_tenant *tenant;
 
-	(void)state;
 	town_open(&town);
 	tenant = town_tenant(&town, "vision", NULL, NULL);
 	tenant->tenant.has_selector = true;
@@ -72,13 +70,12 @@ static void selectors_go_by_protected_labels(void **state)
 	town_close(&town);
 }
 
-static void oddities_are_worth_a_warning(void **state)
+static void oddities_are_worth_a_warning(void **)
 {
 	struct shk_warnings warnings;
 	struct town town;
 	struct town_tenant *tenant;
 
-	(void)state;
 	town_open(&town);
 	tenant = town_tenant(&town, "vision", "research", NULL);
 	tenant->tenant.isolation = SHK_LEVEL_MIG;

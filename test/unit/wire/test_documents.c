@@ -557,9 +557,8 @@ static void test_collect(void **state)
 	assert_int_equal(all.n_tenants, 0);
 }
 
-static void test_kind_names(void **state)
+static void test_kind_names(void **)
 {
-	(void)state;
 	assert_string_equal(shk_document_kind_name(SHK_DOCUMENT_NODE_FACTS), "NodeFacts");
 	assert_string_equal(shk_document_kind_name(SHK_DOCUMENT_UNKNOWN), "");
 	assert_string_equal(shk_document_kind_name(SHK_DOCUMENT_KIND_COUNT), "");

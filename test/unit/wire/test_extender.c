@@ -453,7 +453,7 @@ static void check_answer(struct shk_buf *out, const char *expected)
 	shk_buf_clear(out);
 }
 
-static void test_answers(void **state)
+static void test_answers(void **)
 {
 	static const char *const names[] = {"a", "b\"", "c"};
 	static const uint32_t passed[] = {1, 2};
@@ -466,7 +466,6 @@ static void test_answers(void **state)
 	    .args = &args, .passed = passed, .n_passed = 2, .refused = refused, .n_refused = 1};
 	struct shk_buf out = {0};
 
-	(void)state;
 	shk_filter_result_encode(&result, &out);
 	check_answer(&out, "{\"Nodes\":null,\"NodeNames\":[\"b\\\"\",\"c\"],\"FailedNodes\":{},"
 			   "\"FailedAndUnresolvableNodes\":{\"a\":\"Held: x\"},\"Error\":\"\"}");

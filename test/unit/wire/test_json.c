@@ -9,12 +9,11 @@ static void check_text(struct shk_buf *out, const char *expected)
 	shk_buf_fini(out);
 }
 
-static void test_every_kind_of_value(void **state)
+static void test_every_kind_of_value(void **)
 {
 	struct shk_buf out = {0};
 	struct shk_json json;
 
-	(void)state;
 	shk_json_begin(&json, &out);
 	shk_json_object(&json, NULL);
 	shk_json_string(&json, "s", "text");
@@ -40,7 +39,7 @@ static void test_every_kind_of_value(void **state)
 			 "\"e\":\"0.5\",\"at\":\"1970-01-01T00:00:00Z\"}");
 }
 
-static void test_strings_are_escaped(void **state)
+static void test_strings_are_escaped(void **)
 {
 	static const struct {
 		const char *value;
@@ -59,7 +58,6 @@ static void test_strings_are_escaped(void **state)
 	    {"0123456789abcdef0123456789\"", "\"0123456789abcdef0123456789\\\"\""},
 	};
 
-	(void)state;
 	for (size_t i = 0; i < N(cases); i++) {
 		struct shk_buf out = {0};
 		struct shk_json json;
@@ -70,12 +68,11 @@ static void test_strings_are_escaped(void **state)
 	}
 }
 
-static void test_keys_are_escaped(void **state)
+static void test_keys_are_escaped(void **)
 {
 	struct shk_buf out = {0};
 	struct shk_json json;
 
-	(void)state;
 	shk_json_begin(&json, &out);
 	shk_json_object(&json, NULL);
 	shk_json_int(&json, "a\"b", 1);
@@ -83,12 +80,11 @@ static void test_keys_are_escaped(void **state)
 	check_text(&out, "{\"a\\\"b\":1}");
 }
 
-static void test_depth_of_64(void **state)
+static void test_depth_of_64(void **)
 {
 	struct shk_buf out = {0};
 	struct shk_json json;
 
-	(void)state;
 	shk_json_begin(&json, &out);
 	for (int i = 0; i < 64; i++)
 		shk_json_array(&json, NULL);
@@ -101,22 +97,20 @@ static void test_depth_of_64(void **state)
 	shk_buf_fini(&out);
 }
 
-static void test_nothing_written_is_a_terminated_text(void **state)
+static void test_nothing_written_is_a_terminated_text(void **)
 {
 	struct shk_buf out = {0};
 	struct shk_json json;
 
-	(void)state;
 	shk_json_begin(&json, &out);
 	check_text(&out, "");
 }
 
-static void test_a_template_escapes_its_strings(void **state)
+static void test_a_template_escapes_its_strings(void **)
 {
 	struct shk_buf out = {0};
 	struct shk_json json;
 
-	(void)state;
 	shk_json_begin(&json, &out);
 	shk_json_object(&json, NULL);
 	shk_json_int(&json, "n", 1);

@@ -27,24 +27,22 @@ static void *failing_malloc(size_t size)
 
 typedef enum shk_status decoder(struct shk_arena *arena, struct shk_error *err);
 
-static enum shk_status decode_value(struct shk_arena *arena, struct shk_error *err)
+static enum shk_status decode_value(struct shk_arena *, struct shk_error *err)
 {
 	struct shk_value *value = NULL;
 	enum shk_status status = shk_value_parse(shk_sv(POD), &shk_scan_document, &value, err);
 
-	(void)arena; /* a value is none of its */
 	if (!status)
 		shk_value_free(value);
 	return status;
 }
 
-static enum shk_status decode_yaml(struct shk_arena *arena, struct shk_error *err)
+static enum shk_status decode_yaml(struct shk_arena *, struct shk_error *err)
 {
 	struct shk_value *value = NULL;
 	enum shk_status status = shk_value_parse_yaml(
 	    shk_sv("a: [1, 2.5, x, true, null, {b: c}]\nd: {e: f}\n---\n- g\n"), &value, err);
 
-	(void)arena; /* a value is none of its */
 	if (!status)
 		shk_value_free(value);
 	return status;
@@ -156,7 +154,7 @@ static enum shk_status decode_dry_run(struct shk_arena *arena, struct shk_error 
 	return shk_dry_run_decode(shk_sv(POD), false, NULL, arena, &request, err);
 }
 
-static void test_every_allocation_fails_once(void **state)
+static void test_every_allocation_fails_once(void **)
 {
 	static decoder *const decoders[] = {
 	    decode_value,     decode_yaml,    decode_operators, decode_pod,           decode_node,
@@ -164,7 +162,6 @@ static void test_every_allocation_fails_once(void **state)
 	    decode_documents, decode_dry_run, decode_inferred,  decode_configuration,
 	};
 
-	(void)state;
 	for (size_t i = 0; i < N(decoders); i++) {
 		struct shk_arena arena = {0};
 		struct shk_error err;
@@ -191,9 +188,8 @@ static void test_every_allocation_fails_once(void **state)
 	}
 }
 
-static int set_up(void **state)
+static int set_up(void **)
 {
-	(void)state;
 	json_set_alloc_funcs(failing_malloc, free);
 	return 0;
 }

@@ -13,14 +13,13 @@
 		"mig-devices: {1g.10gb+me: 1, 2g.20gb: 0}}]}")
 #define CONFIG_MAP(text) "{kind: ConfigMap, data: {a: 1, b: text, config.yaml: '" text "'}}"
 
-static void reads_a_file_a_config_map_or_a_list(void **state)
+static void reads_a_file_a_config_map_or_a_list(void **)
 {
 	const char *rows[] = {"---\n" VALID, "---\n" CONFIG_MAP(VALID),
 			      "kind: List\nitems: [{kind: Pod}, " CONFIG_MAP(VALID) "]"};
 	struct shk_arena arena;
 	struct shk_error err;
 
-	(void)state;
 	shk_arena_init(&arena, 4096);
 	for (size_t i = 0; i < N(rows); i++) {
 		struct shk_mig_files files = {0};
@@ -42,7 +41,7 @@ static void reads_a_file_a_config_map_or_a_list(void **state)
 	shk_arena_fini(&arena);
 }
 
-static void rejects_invalid_files(void **state)
+static void rejects_invalid_files(void **)
 {
 	const char *rows[][2] = {
 	    {"kind: Pod", "no mig-configs"},
@@ -69,7 +68,6 @@ static void rejects_invalid_files(void **state)
 	struct shk_arena arena;
 	struct shk_error err;
 
-	(void)state;
 	shk_arena_init(&arena, 4096);
 	for (size_t i = 0; i < N(rows); i++) {
 		const char *text = shk_arena_printf(&arena, "---\n%s", rows[i][0]);

@@ -319,7 +319,7 @@ static void test_phases(void **state)
 #define SIZED(name, n) "{\"name\":\"" name "\",\"resources\":" CPU(n) "}"
 #define INFEASIBLE     ",\"conditions\":[{\"type\":\"PodResizePending\",\"reason\":\"Infeasible\"}]"
 
-static void test_resized_pods_count_as_for_kube_scheduler(void **state)
+static void test_resized_pods_count_as_for_kube_scheduler(void **)
 {
 	static const struct {
 		const char *spec;
@@ -346,7 +346,6 @@ static void test_resized_pods_count_as_for_kube_scheduler(void **state)
 	};
 	struct shk_arena arena = {0};
 
-	(void)state;
 	for (size_t i = 0; i < N(cases); i++) {
 		const char *text = shk_arena_printf(&arena,
 						    "{\"metadata\":{\"name\":\"p\"},\"spec\":{"

@@ -3,7 +3,7 @@
 
 #include "shikiri/wire/cluster.h"
 
-static void finds_the_workload_that_users_edit(void **state)
+static void finds_the_workload_that_users_edit(void **)
 {
 	static const struct {
 		const char *api_version;
@@ -33,7 +33,6 @@ static void finds_the_workload_that_users_edit(void **state)
 	struct shk_error err;
 	struct shk_pod pod;
 
-	(void)state;
 	shk_arena_init(&arena, 4096);
 	for (size_t i = 0; i < N(rows); i++) {
 		const char *text = shk_arena_printf(
@@ -54,14 +53,13 @@ static void finds_the_workload_that_users_edit(void **state)
 	shk_arena_fini(&arena);
 }
 
-static void ignores_an_owner_whose_kind_is_no_name(void **state)
+static void ignores_an_owner_whose_kind_is_no_name(void **)
 {
 	static const char *const kinds[] = {"Job\\u001b[2J", "Job\\nx", "a/b", "J\\u202eob"};
 	struct shk_arena arena = {0};
 	struct shk_error err;
 	struct shk_pod pod;
 
-	(void)state;
 	for (size_t i = 0; i < N(kinds); i++) {
 		const char *text = shk_arena_printf(
 		    &arena,

@@ -61,7 +61,7 @@ static const char *describe(const struct shk_pod_group *group, struct shk_arena 
 				group->is_by_controller ? " by controller" : "");
 }
 
-static void reads_each_declaration(void **state)
+static void reads_each_declaration(void **)
 {
 	static const struct row rows[] = {
 	    {"", "", JOB("u1"), "", "none"},
@@ -82,14 +82,13 @@ static void reads_each_declaration(void **state)
 	};
 	struct shk_arena arena = {0};
 
-	(void)state;
 	for (size_t i = 0; i < N(rows); i++)
 		assert_string_equal(describe(decode(&rows[i], &arena).group, &arena),
 				    rows[i].expected);
 	shk_arena_fini(&arena);
 }
 
-static void infers_a_group_from_the_operator_s_labels(void **state)
+static void infers_a_group_from_the_operator_s_labels(void **)
 {
 	static const struct row rows[] = {
 	    {REPLICA, REPLICA_SIZE("3"), "", "", "replica/k LeaderWorkerSet/s-1 3 -"},
@@ -120,14 +119,13 @@ static void infers_a_group_from_the_operator_s_labels(void **state)
 	};
 	struct shk_arena arena = {0};
 
-	(void)state;
 	for (size_t i = 0; i < N(rows); i++)
 		assert_string_equal(describe(decode(&rows[i], &arena).group, &arena),
 				    rows[i].expected);
 	shk_arena_fini(&arena);
 }
 
-static void a_malformed_declaration_makes_the_request_invalid(void **state)
+static void a_malformed_declaration_makes_the_request_invalid(void **)
 {
 	static const struct row rows[] = {
 	    {LABEL("a"), SIZE("0"), "", "", "from 1 to 1024"},
@@ -151,7 +149,6 @@ static void a_malformed_declaration_makes_the_request_invalid(void **state)
 	const struct shk_view view = {.policy = &policy};
 	struct shk_arena arena = {0};
 
-	(void)state;
 	shk_policy_default(&policy);
 	for (size_t i = 0; i < N(rows); i++) {
 		const struct shk_pod pod = decode(&rows[i], &arena);

@@ -23,13 +23,12 @@ struct sketch {
 
 /* n1 and n2 are in zone 1, the tainted n3 is in zone 2, and n4 has no zone. Namespace b has a
  * label, and c is unknown. */
-static int set_up(void **state)
+static int set_up(void **)
 {
 	static const struct shk_taint taint = {"k", "", "NoSchedule"};
 	static const struct shk_pair team = {"team", "x"};
 	static const char *const nodes[][2] = {{"n1", "1"}, {"n2", "1"}, {"n3", "2"}, {"n4", NULL}};
 
-	(void)state;
 	town_open(&town);
 	for (size_t i = 0; i < N(nodes); i++) {
 		struct town_node *node = town_cards(&town, nodes[i][0], 8);
@@ -47,9 +46,8 @@ static int set_up(void **state)
 	return 0;
 }
 
-static int tear_down(void **state)
+static int tear_down(void **)
 {
-	(void)state;
 	town_close(&town);
 	return 0;
 }
@@ -201,9 +199,8 @@ static const struct {
       WITH("n2", PORT("'hostPort':'x'"))}},
 };
 
-static void constraints_follow_kube_scheduler(void **state)
+static void constraints_follow_kube_scheduler(void **)
 {
-	(void)state;
 	for (size_t i = 0; i < N(rows); i++) {
 		const char *got =
 		    verdicts(peers_of(rows[i].spec, rows[i].others, N(rows[i].others)));
@@ -213,9 +210,8 @@ static void constraints_follow_kube_scheduler(void **state)
 	}
 }
 
-static void counts_follow_the_draft(void **state)
+static void counts_follow_the_draft(void **)
 {
-	(void)state;
 	for (size_t i = 0; i < N(rows); i++) {
 		struct shk_peers *peers = peers_of(rows[i].spec, NULL, 0);
 		const char *alone = verdicts(peers);
@@ -234,11 +230,10 @@ static void counts_follow_the_draft(void **state)
 	}
 }
 
-static void spreading_stays_even_over_many_pods(void **state)
+static void spreading_stays_even_over_many_pods(void **)
 {
 	struct shk_peers *peers = peers_of(SPREAD("x/zone", APP("web")), NULL, 0);
 
-	(void)state;
 	for (int i = 0; i < 40; i++) {
 		const struct shk_pod *pod = decode(&(struct sketch)ON(i % 2 ? "n3" : "n1", WEB));
 
@@ -247,7 +242,7 @@ static void spreading_stays_even_over_many_pods(void **state)
 	}
 }
 
-static void oversized_terms_are_in_doubt(void **state)
+static void oversized_terms_are_in_doubt(void **)
 {
 	static const struct {
 		const char *term;
@@ -259,7 +254,6 @@ static void oversized_terms_are_in_doubt(void **state)
 	    {TERM("x/host", "'namespaces':['a','b']," APP("db")), 64, "?..."},
 	};
 
-	(void)state;
 	for (size_t i = 0; i < N(sizes); i++) {
 		const char *terms = sizes[i].term;
 

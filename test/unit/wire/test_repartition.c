@@ -3,7 +3,7 @@
 
 #include "shikiri/wire/repartition.h"
 
-static void rejects_text_after_the_record(void **state)
+static void rejects_text_after_the_record(void **)
 {
 	struct shk_arena arena = {0};
 	const char *text = "{\"node\":\"gpu-1\",\"from\":\"whole\",\"to\":\"small\","
@@ -12,7 +12,6 @@ static void rejects_text_after_the_record(void **state)
 	struct shk_repartition change;
 	struct shk_error err;
 
-	(void)state;
 	expect_ok(shk_repartition_decode(shk_sv(text), &arena, &change, &err), &err, text);
 	assert_string_equal(change.node, "gpu-1");
 	text = shk_arena_printf(&arena, "%s\n%s", text, text);

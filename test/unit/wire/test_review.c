@@ -18,7 +18,7 @@ static void expect_access(const struct shk_person *person, const struct shk_acce
 	shk_buf_fini(&out);
 }
 
-static void questions(void **state)
+static void questions(void **)
 {
 	const struct shk_access tune = {.verb = "tune",
 					.group = "shikiri.dev",
@@ -29,7 +29,6 @@ static void questions(void **state)
 	const struct shk_person ben = {.user = "ben"};
 	struct shk_buf out = {0};
 
-	(void)state;
 	shk_token_review_write("se\"same", &out);
 	assert_string_equal(out.data, "{\"apiVersion\":\"authentication.k8s.io/v1\",\"kind\":"
 				      "\"TokenReview\",\"spec\":{\"token\":\"se\\\"same\"}}");
@@ -53,7 +52,7 @@ static struct shk_review read(const char *text, struct shk_arena *arena)
 	return review;
 }
 
-static void a_person_comes_back_as_it_was_said(void **state)
+static void a_person_comes_back_as_it_was_said(void **)
 {
 	struct shk_arena arena = {0};
 	struct shk_review review =
@@ -61,7 +60,6 @@ static void a_person_comes_back_as_it_was_said(void **state)
 		 "\"u-1\",\"groups\":[\"a\",1,\"b\"],\"extra\":{\"k\":[\"v\"]}}}}",
 		 &arena);
 
-	(void)state;
 	assert_true(review.is_authenticated && !review.is_allowed);
 	assert_string_equal(review.person.user, "ann");
 	assert_int_equal(review.person.n_groups, 2);
@@ -70,7 +68,7 @@ static void a_person_comes_back_as_it_was_said(void **state)
 	shk_arena_fini(&arena);
 }
 
-static void what_isnt_said_is_no(void **state)
+static void what_isnt_said_is_no(void **)
 {
 	static const char *const texts[] = {
 	    "{}",
@@ -84,7 +82,6 @@ static void what_isnt_said_is_no(void **state)
 	struct shk_review review;
 	struct shk_error err;
 
-	(void)state;
 	for (size_t i = 0; i < N(texts); i++) {
 		review = read(texts[i], &arena);
 		assert_false(review.is_authenticated || review.is_allowed);

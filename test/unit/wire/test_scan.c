@@ -16,7 +16,7 @@ static const struct shk_scan_limits large = {
     .max_tokens = 400000,
 };
 
-static void test_accepts(void **state)
+static void test_accepts(void **)
 {
 	static const char *const cases[] = {
 	    "{}",
@@ -41,7 +41,6 @@ static void test_accepts(void **state)
 	    "[1,[2,[3]],{\"x\":null}]",
 	};
 
-	(void)state;
 	for (size_t i = 0; i < N(cases); i++) {
 		struct shk_error err;
 
@@ -49,7 +48,7 @@ static void test_accepts(void **state)
 	}
 }
 
-static void test_refuses(void **state)
+static void test_refuses(void **)
 {
 	static const struct {
 		const char *text;
@@ -109,7 +108,6 @@ static void test_refuses(void **state)
 	    {"{\"\":1,\"\":2}", "line 1 column 7", "duplicate key \"\""},
 	};
 
-	(void)state;
 	for (size_t i = 0; i < N(cases); i++) {
 		struct shk_error err = {0};
 		enum shk_status status = shk_scan(shk_sv(cases[i].text), &large, &err);
@@ -119,7 +117,7 @@ static void test_refuses(void **state)
 	}
 }
 
-static void test_limits(void **state)
+static void test_limits(void **)
 {
 	static const struct {
 		const char *text;
@@ -137,7 +135,6 @@ static void test_limits(void **state)
 	     "more than 64 bytes"},
 	};
 
-	(void)state;
 	for (size_t i = 0; i < N(cases); i++) {
 		struct shk_error err = {0};
 		enum shk_status status = shk_scan(shk_sv(cases[i].text), &small, &err);
@@ -150,14 +147,13 @@ static void test_limits(void **state)
 	}
 }
 
-static void test_depth_of_a_thousand(void **state)
+static void test_depth_of_a_thousand(void **)
 {
 	static const struct {
 		size_t depth;
 		enum shk_status status;
 	} cases[] = {{64, SHK_OK}, {65, SHK_E_LIMIT}, {100000, SHK_E_LIMIT}};
 
-	(void)state;
 	for (size_t i = 0; i < N(cases); i++) {
 		struct shk_buf text = {0};
 		struct shk_error err;
@@ -170,7 +166,7 @@ static void test_depth_of_a_thousand(void **state)
 }
 
 /* Objects of more keys than are compared one by one, nested, with the duplicate anywhere. */
-static void test_many_keys(void **state)
+static void test_many_keys(void **)
 {
 	enum { MANY = 100000 };
 	struct shk_scan_limits limits = large;
@@ -178,7 +174,6 @@ static void test_many_keys(void **state)
 		size_t first, second; /* positions that get the same key */
 	} cases[] = {{MANY, MANY}, {0, MANY - 1}, {50000, 50001}, {31, 32}, {0, 33}};
 
-	(void)state;
 	limits.max_tokens = (size_t)10 * MANY;
 	for (size_t i = 0; i < N(cases); i++) {
 		struct shk_buf text = {0};
@@ -202,12 +197,11 @@ static void test_many_keys(void **state)
 	}
 }
 
-static void test_400k_tokens(void **state)
+static void test_400k_tokens(void **)
 {
 	struct shk_buf text = {0};
 	struct shk_error err;
 
-	(void)state;
 	shk_buf_puts(&text, "[0");
 	repeat(&text, ",0", 399998);
 	shk_buf_puts(&text, "]");
@@ -219,12 +213,11 @@ static void test_400k_tokens(void **state)
 	shk_buf_fini(&text);
 }
 
-static void test_long_numbers(void **state)
+static void test_long_numbers(void **)
 {
 	struct shk_buf text = {0};
 	struct shk_error err;
 
-	(void)state;
 	shk_buf_puts(&text, "0.");
 	repeat(&text, "1", 500);
 	assert_int_equal(shk_scan(buf_sv(&text), &large, &err), SHK_OK);
@@ -234,12 +227,11 @@ static void test_long_numbers(void **state)
 	shk_buf_fini(&text);
 }
 
-static void test_long_keys_are_cut_in_errors(void **state)
+static void test_long_keys_are_cut_in_errors(void **)
 {
 	struct shk_buf text = {0};
 	struct shk_error err;
 
-	(void)state;
 	shk_buf_puts(&text, "{\"");
 	repeat(&text, "\xC3\xBC", 100);
 	shk_buf_puts(&text, "\":1,\"");
@@ -251,9 +243,8 @@ static void test_long_keys_are_cut_in_errors(void **state)
 }
 
 /* Every length of the small ones, every 37th of those with node objects. */
-static void test_every_prefix_of_a_request(void **state)
+static void test_every_prefix_of_a_request(void **)
 {
-	(void)state;
 	for (size_t i = 0; i < N(captures); i++) {
 		struct shk_buf text = read_data(captures[i]);
 		size_t step = text.len < 4096 ? 1 : 37;

@@ -5,7 +5,7 @@
 static const struct shk_pair pairs[] = {{"team", "vision"}, {"tier", ""}, {"x.io/a", "b"}};
 static const struct shk_labels labels = {pairs, N(pairs)};
 
-static void selects_as_kubernetes_does(void **state)
+static void selects_as_kubernetes_does(void **)
 {
 	static const struct {
 		const char *text;
@@ -33,7 +33,6 @@ static void selects_as_kubernetes_does(void **state)
 	struct shk_selector selector;
 	struct shk_error err;
 
-	(void)state;
 	for (size_t i = 0; i < N(cases); i++) {
 		expect_ok(shk_selector_parse(shk_sv(cases[i].text), &arena, &selector, &err), &err,
 			  cases[i].text);
@@ -46,7 +45,7 @@ static void selects_as_kubernetes_does(void **state)
 	shk_arena_fini(&arena);
 }
 
-static void what_is_no_selector_is_refused(void **state)
+static void what_is_no_selector_is_refused(void **)
 {
 	static const char *const cases[][2] = {
 	    {",", "a label key"},  {"a,", "a label key"},     {"a b", "a comma"},
@@ -59,7 +58,6 @@ static void what_is_no_selector_is_refused(void **state)
 	struct shk_selector selector;
 	struct shk_error err;
 
-	(void)state;
 	for (size_t i = 0; i < N(cases); i++)
 		expect_error(shk_selector_parse(shk_sv(cases[i][0]), &arena, &selector, &err), &err,
 			     SHK_E_INPUT, "", cases[i][1], cases[i][0]);

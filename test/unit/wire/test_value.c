@@ -30,7 +30,7 @@ static struct shk_value *parse_yaml(const char *text)
 	return value;
 }
 
-static void test_reading(void **state)
+static void test_reading(void **)
 {
 	struct shk_value *root =
 	    parse("{\"z\":[1,\"two\",{\"k\":true}],\"a\":{\"b\":{\"c\":\"deep\"}},"
@@ -39,7 +39,6 @@ static void test_reading(void **state)
 	struct shk_arena arena = {0};
 	const char *const *keys;
 
-	(void)state;
 	assert_true(shk_value_is_object(root));
 	assert_true(shk_value_is_array(list));
 	assert_int_equal(shk_value_size(root), 6);
@@ -68,9 +67,8 @@ static void test_reading(void **state)
 	shk_value_free(root);
 }
 
-static void test_absent_values_are_harmless(void **state)
+static void test_absent_values_are_harmless(void **)
 {
-	(void)state;
 	assert_null(shk_value_get(NULL, "a"));
 	assert_null(shk_value_path(NULL, "a.b"));
 	assert_null(shk_value_at(NULL, 0));
@@ -84,7 +82,7 @@ static void test_absent_values_are_harmless(void **state)
 	shk_value_free(NULL);
 }
 
-static void test_canonical_form(void **state)
+static void test_canonical_form(void **)
 {
 	static const struct {
 		const char *text;
@@ -98,7 +96,6 @@ static void test_canonical_form(void **state)
 	    {"\"s\"", "\"s\""},
 	};
 
-	(void)state;
 	for (size_t i = 0; i < N(cases); i++) {
 		struct shk_value *value = parse(cases[i].text);
 
@@ -107,13 +104,12 @@ static void test_canonical_form(void **state)
 	}
 }
 
-static void test_pretty_and_yaml(void **state)
+static void test_pretty_and_yaml(void **)
 {
 	struct shk_value *value =
 	    parse("{\"list\":[1,[],{\"a\":\"x y\",\"b\":{}},[2]],\"s\":\"yes\",\"t\":\"plain\","
 		  "\"d\":\"2026-11-29\",\"e\":\"\",\"n\":null,\"1\":0.5,\"y\":\"y\"}");
 
-	(void)state;
 	check_print(shk_value_print_pretty, value,
 		    "{\n  \"1\": 0.5,\n  \"d\": \"2026-11-29\",\n  \"e\": \"\",\n  \"list\": [\n"
 		    "    1,\n    [],\n    {\n      \"a\": \"x y\",\n      \"b\": {}\n    },\n"
@@ -126,14 +122,13 @@ static void test_pretty_and_yaml(void **state)
 	shk_value_free(value);
 }
 
-static void test_yaml_of_scalars(void **state)
+static void test_yaml_of_scalars(void **)
 {
 	static const struct {
 		const char *text;
 		const char *expected;
 	} cases[] = {{"[]", "[]\n"}, {"{}", "{}\n"}, {"5", "5\n"}, {"\"a b\"", "\"a b\"\n"}};
 
-	(void)state;
 	for (size_t i = 0; i < N(cases); i++) {
 		struct shk_value *value = parse(cases[i].text);
 
@@ -143,7 +138,7 @@ static void test_yaml_of_scalars(void **state)
 }
 
 /* What is printed as YAML reads back as the same value. */
-static void test_yaml_round_trip(void **state)
+static void test_yaml_round_trip(void **)
 {
 	static const char *const cases[] = {
 	    "{\"a\":[1,{\"b\":[[],{},[1,[2,{\"c\":null}]]]},\"x\"],\"d\":{\"e\":{\"f\":\"~\"}}}",
@@ -154,7 +149,6 @@ static void test_yaml_round_trip(void **state)
 	    "[\"\\ufffd\\ufffe\\uffff\"]",
 	};
 
-	(void)state;
 	for (size_t i = 0; i < N(cases); i++) {
 		struct shk_value *value = parse(cases[i]);
 		struct shk_buf expected = {0};
@@ -173,7 +167,7 @@ static void test_yaml_round_trip(void **state)
 	}
 }
 
-static void test_yaml_scalars(void **state)
+static void test_yaml_scalars(void **)
 {
 	static const struct {
 		const char *text;
@@ -201,7 +195,6 @@ static void test_yaml_scalars(void **state)
 	    {"[1e22]", "[1e22]"},
 	};
 
-	(void)state;
 	for (size_t i = 0; i < N(cases); i++) {
 		struct shk_value *value = parse_yaml(cases[i].text);
 
@@ -211,7 +204,7 @@ static void test_yaml_scalars(void **state)
 	}
 }
 
-static void test_yaml_documents(void **state)
+static void test_yaml_documents(void **)
 {
 	static const struct {
 		const char *text;
@@ -231,7 +224,6 @@ static void test_yaml_documents(void **state)
 	     "[{\"a\":1}]"},
 	};
 
-	(void)state;
 	for (size_t i = 0; i < N(cases); i++) {
 		struct shk_value *value = parse_yaml(cases[i].text);
 
@@ -240,7 +232,7 @@ static void test_yaml_documents(void **state)
 	}
 }
 
-static void test_yaml_refuses(void **state)
+static void test_yaml_refuses(void **)
 {
 	static const struct {
 		const char *text;
@@ -274,7 +266,6 @@ static void test_yaml_refuses(void **state)
 	    {"{\"a\":1}\nmore", "line 2 column 1", "a value"},
 	};
 
-	(void)state;
 	for (size_t i = 0; i < N(cases); i++) {
 		struct shk_error err = {0};
 		struct shk_value *value;
@@ -285,11 +276,10 @@ static void test_yaml_refuses(void **state)
 	}
 }
 
-static void test_yaml_of_bad_bytes(void **state)
+static void test_yaml_of_bad_bytes(void **)
 {
 	static const char *const cases[] = {"a: \xFF", "a: \x01", "\xFF\xFE\x61\x00"};
 
-	(void)state;
 	for (size_t i = 0; i < N(cases); i++) {
 		struct shk_error err = {0};
 		struct shk_value *value;
@@ -309,11 +299,10 @@ static void expect_limit(struct shk_buf *text, const char *words)
 	shk_buf_fini(text);
 }
 
-static void test_yaml_limits(void **state)
+static void test_yaml_limits(void **)
 {
 	struct shk_buf text = {0};
 
-	(void)state;
 	shk_buf_puts(&text, "a: ");
 	repeat(&text, "[", 100000); /* 19 s with libyaml alone */
 	expect_limit(&text, "nested more than 64 deep");
@@ -324,13 +313,12 @@ static void test_yaml_limits(void **state)
 	expect_limit(&text, "more than 1048576 bytes");
 }
 
-static void test_deep_yaml_prints(void **state)
+static void test_deep_yaml_prints(void **)
 {
 	struct shk_buf text = {0};
 	struct shk_buf out = {0};
 	struct shk_value *value;
 
-	(void)state;
 	shk_buf_puts(&text, "- ");
 	repeat(&text, "[", 63);
 	repeat(&text, "]", 63);
@@ -342,12 +330,11 @@ static void test_deep_yaml_prints(void **state)
 	shk_buf_fini(&out);
 }
 
-static void test_json_errors_reach_the_caller(void **state)
+static void test_json_errors_reach_the_caller(void **)
 {
 	struct shk_error err = {0};
 	struct shk_value *value;
 
-	(void)state;
 	expect_error(shk_value_parse(shk_sv("{\"a\":1"), &shk_scan_document, &value, &err), &err,
 		     SHK_E_INPUT, "line 1 column 7", "the text ends", "truncated");
 }

@@ -47,12 +47,11 @@ static struct town town;
 
 /* n1 and n2 are in zones 1 and 2, n3 is in zone 2 by the beta label, and n4 has no zone. Only n1
  * and n2 have RDMA devices and huge pages. */
-static int set_up(void **state)
+static int set_up(void **)
 {
 	static const char *const nodes[][3] = {
 	    {"n1", ZONE, "1"}, {"n2", ZONE, "2"}, {"n3", BETA_ZONE, "2"}, {"n4", "x", ""}};
 
-	(void)state;
 	town_open(&town);
 	for (size_t i = 0; i < N(nodes); i++) {
 		struct town_node *node = town_cards(&town, nodes[i][0], 8);
@@ -67,9 +66,8 @@ static int set_up(void **state)
 	return 0;
 }
 
-static int tear_down(void **state)
+static int tear_down(void **)
 {
-	(void)state;
 	town_close(&town);
 	return 0;
 }
@@ -136,7 +134,7 @@ static const char *verdicts(const struct shk_pod *pod, const struct shk_pod *oth
 	return text;
 }
 
-static void a_claim_is_reduced_as_kube_scheduler_does(void **state)
+static void a_claim_is_reduced_as_kube_scheduler_does(void **)
 {
 	static const char *const rows[][3] = {
 	    /* Bound. */
@@ -190,7 +188,6 @@ static void a_claim_is_reduced_as_kube_scheduler_does(void **state)
 	    {"....", OWNED("u") VOLUME("'labels':{'" ZONE "':'2'},", ""), EPHEMERAL},
 	};
 
-	(void)state;
 	for (size_t i = 0; i < N(rows); i++) {
 		have(rows[i][1], true);
 
@@ -201,12 +198,11 @@ static void a_claim_is_reduced_as_kube_scheduler_does(void **state)
 	}
 }
 
-static void what_is_not_listed_is_unknown(void **state)
+static void what_is_not_listed_is_unknown(void **)
 {
 	static const char *const rows[] = {"", BOUND, UNBOUND(""), UNBOUND("") CLASS("d", WAITS)};
 	struct shk_policy policy = *town.draft.view.policy;
 
-	(void)state;
 	for (size_t i = 0; i < N(rows); i++) {
 		have(rows[i], false);
 		assert_string_equal(verdicts(decode(MOUNTS_C, ""), NULL), "....?");
@@ -218,12 +214,11 @@ static void what_is_not_listed_is_unknown(void **state)
 	assert_string_equal(verdicts(decode(MOUNTS_C, ""), NULL), ".CCC");
 }
 
-static void an_unbound_claim_that_members_may_share_is_unknown(void **state)
+static void an_unbound_claim_that_members_may_share_is_unknown(void **)
 {
 	static const struct shk_pod_group group = {.key = "g", .name = "g", .size = 2};
 	struct shk_pod *member = decode(MOUNTS_C, "");
 
-	(void)state;
 	member->group = &group;
 	have(UNBOUND("") CLASS("d", WAITS ALLOWS("2")), true);
 	assert_string_equal(verdicts(member, NULL), "C.CC?");
@@ -231,11 +226,10 @@ static void an_unbound_claim_that_members_may_share_is_unknown(void **state)
 	assert_string_equal(verdicts(member, NULL), "C.CC");
 }
 
-static void claims_beyond_the_limit_are_unknown(void **state)
+static void claims_beyond_the_limit_are_unknown(void **)
 {
 	const char *mounts = MOUNTS("c");
 
-	(void)state;
 	have(BOUND VOLUME("", TERMS(IN_ZONE("1"))), true);
 	for (size_t n = 2; n <= SHK_POD_VOLUMES_MAX + 1; n++) {
 		mounts = shk_arena_printf(&town.arena, "%s," MOUNTS("c"), mounts);
@@ -246,12 +240,11 @@ static void claims_beyond_the_limit_are_unknown(void **state)
 	}
 }
 
-static void only_read_write_once_pod_excludes_a_second_user(void **state)
+static void only_read_write_once_pod_excludes_a_second_user(void **)
 {
 	const struct shk_pod *pod = decode(MOUNTS_C, "");
 	struct shk_pod *user = decode(MOUNTS_C, "n1");
 
-	(void)state;
 	have(CLAIM(DONE, ",'spec':{'volumeName':'v','accessModes':['ReadWriteOnce']}")
 		 VOLUME("", ""),
 	     true);
@@ -279,12 +272,11 @@ static const char *key_of(const char *objects, const char *spec)
 	return shk_pod_class_key(&claim, false, &town.arena);
 }
 
-static void the_key_depends_on_the_nodes_and_not_on_names(void **state)
+static void the_key_depends_on_the_nodes_and_not_on_names(void **)
 {
 	const char *first = key_of(BOUND VOLUME("", TERMS(IN_ZONE("1"))), MOUNTS_C);
 	const char *anywhere = key_of("", "'volumes':[],");
 
-	(void)state;
 	assert_string_equal(first, key_of(OWNED("u") VOLUME("", TERMS(IN_ZONE("1"))), EPHEMERAL));
 	assert_string_equal(first, key_of(UNBOUND("") CLASS("d", WAITS ALLOWS("1")), MOUNTS_C));
 	assert_string_not_equal(first, key_of(BOUND VOLUME("", TERMS(IN_ZONE("2"))), MOUNTS_C));
@@ -293,7 +285,7 @@ static void the_key_depends_on_the_nodes_and_not_on_names(void **state)
 	assert_string_not_equal(key_of(CLAIM("", ",'spec':7"), MOUNTS_C), anywhere);
 }
 
-static void other_resources_and_huge_pages_are_counted(void **state)
+static void other_resources_and_huge_pages_are_counted(void **)
 {
 	static const char *const rows[][3] = {
 	    {"..NN", LIMITS("'rdma/ib':1")},
@@ -309,7 +301,6 @@ static void other_resources_and_huge_pages_are_counted(void **state)
 	    {"....", LIMITS("'hugepages-1Gi':'0','hugepages-0':1,'hugepages-':1")},
 	};
 
-	(void)state;
 	for (size_t i = 0; i < N(rows); i++) {
 		const char *got =
 		    verdicts(decode(rows[i][1], ""), rows[i][2] ? decode(rows[i][2], "n2") : NULL);

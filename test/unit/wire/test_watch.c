@@ -64,7 +64,7 @@ static enum shk_status read_list(struct reading *reading, struct shk_sv text, si
 	return status;
 }
 
-static void test_lists(void **state)
+static void test_lists(void **)
 {
 	static const struct {
 		const char *text;
@@ -85,7 +85,6 @@ static void test_lists(void **state)
 	    {"{\"metadata\":{\"continue\":null},\"x\":{\"y\":[[]]},\"items\":[1]}", "<1>", "", ""},
 	};
 
-	(void)state;
 	for (size_t i = 0; i < N(cases) * N(pieces); i++) {
 		size_t row = i / N(pieces);
 		struct reading reading;
@@ -100,7 +99,7 @@ static void test_lists(void **state)
 }
 
 /* What is left of an object, whatever stands in the rest of it. */
-static void test_what_nobody_reads_is_passed_over(void **state)
+static void test_what_nobody_reads_is_passed_over(void **)
 {
 	static const struct {
 		const char *item;
@@ -132,7 +131,6 @@ static void test_what_nobody_reads_is_passed_over(void **state)
 	    {"{\"kind\":\"a\\\\u0000\\u0000\"}", "{\"kind\":\"a\\\\u0000\\uFFFD\"}"},
 	};
 
-	(void)state;
 	for (size_t i = 0; i < N(cases) * N(pieces); i++) {
 		size_t row = i / N(pieces);
 		struct shk_buf text = {0};
@@ -152,7 +150,7 @@ static void test_what_nobody_reads_is_passed_over(void **state)
 }
 
 /* Nothing is too much for a reader; what is much is told. */
-static void test_limits_are_told(void **state)
+static void test_limits_are_told(void **)
 {
 	static const struct {
 		const char *before, *repeated, *behind;
@@ -168,7 +166,6 @@ static void test_limits_are_told(void **state)
 	    {"", "{\"k\":[", "", 100000, "nested more than 512 deep"},
 	};
 
-	(void)state;
 	for (size_t i = 0; i < N(cases); i++) {
 		struct shk_buf text = {0};
 		struct reading reading;
@@ -190,7 +187,7 @@ static void test_limits_are_told(void **state)
 	}
 }
 
-static void test_no_lists(void **state)
+static void test_no_lists(void **)
 {
 	static const struct {
 		const char *text;
@@ -223,7 +220,6 @@ static void test_no_lists(void **state)
 	     "control character"},
 	};
 
-	(void)state;
 	for (size_t i = 0; i < N(cases) * N(pieces); i++) {
 		size_t row = i / N(pieces);
 		struct reading reading;
@@ -235,18 +231,17 @@ static void test_no_lists(void **state)
 	}
 }
 
-static void test_a_taker_ends_the_reading(void **state)
+static void test_a_taker_ends_the_reading(void **)
 {
 	struct reading reading;
 
-	(void)state;
 	expect_error(read_list(&reading, shk_sv("{\"items\":[1,\"stop\",2]"), 4), &reading.err,
 		     SHK_E_BUSY, "", "stopped", "stop");
 	assert_string_equal(reading.items.data, "<1>");
 	reading_fini(&reading);
 }
 
-static void test_list_limits(void **state)
+static void test_list_limits(void **)
 {
 	static const struct {
 		const char *before;
@@ -266,7 +261,6 @@ static void test_list_limits(void **state)
 	     "more than 1000000 items"},
 	};
 
-	(void)state;
 	for (size_t i = 0; i < N(cases); i++) {
 		struct shk_buf text = {0};
 		struct reading reading;
@@ -327,7 +321,7 @@ static enum shk_status read_watch(struct shk_buf *out, struct shk_sv text, size_
 #define PLAIN "{\"type\":\"ADDED\",\"object\":{\"kind\":\"Pod\"}}"
 
 /* Each between two others, which it doesn't disturb. */
-static void test_events(void **state)
+static void test_events(void **)
 {
 	static const struct {
 		const char *line;
@@ -357,7 +351,6 @@ static void test_events(void **state)
 	    {"{\"type\":\"ADDED\",\"type\":\"ADDED\",\"object\":{}}", "?<>duplicate key \"type\""},
 	};
 
-	(void)state;
 	for (size_t i = 0; i < N(cases) * N(pieces); i++) {
 		size_t row = i / N(pieces);
 		struct shk_buf text = {0};
@@ -375,12 +368,11 @@ static void test_events(void **state)
 	}
 }
 
-static void test_a_line_of_any_length(void **state)
+static void test_a_line_of_any_length(void **)
 {
 	struct shk_buf text = {0};
 	struct shk_buf seen = {0};
 
-	(void)state;
 	shk_buf_puts(&text, "{\"type\":\"ADDED\",\"object\":{\"metadata\":{\"managedFields\":\"");
 	repeat(&text, "\\u003c", 3000000);
 	shk_buf_puts(&text, "\",\"name\":\"p\"}}}\n" PLAIN "\n");
@@ -391,11 +383,10 @@ static void test_a_line_of_any_length(void **state)
 	shk_buf_fini(&seen);
 }
 
-static void test_a_taker_ends_the_watch(void **state)
+static void test_a_taker_ends_the_watch(void **)
 {
 	struct shk_buf seen = {0};
 
-	(void)state;
 	assert_int_equal(
 	    read_watch(&seen, shk_sv(PLAIN "\n{\"type\":\"ERROR\",\"object\":{}}\n" PLAIN "\n"),
 		       1000),
@@ -406,7 +397,7 @@ static void test_a_taker_ends_the_watch(void **state)
 
 /* --- answers -------------------------------------------------------------------------------- */
 
-static void test_answers(void **state)
+static void test_answers(void **)
 {
 	static const struct {
 		const char *text;
@@ -421,7 +412,6 @@ static void test_answers(void **state)
 	    {"}", ""},
 	};
 
-	(void)state;
 	for (size_t i = 0; i < N(cases) * N(pieces); i++) {
 		size_t row = i / N(pieces);
 		struct shk_answer_reader *reader = shk_answer_reader_new(&shk_pod_shape);
@@ -441,13 +431,12 @@ static void test_answers(void **state)
 
 /* --- small parts ---------------------------------------------------------------------------- */
 
-static void test_who_an_object_is(void **state)
+static void test_who_an_object_is(void **)
 {
 	struct shk_arena arena = {0};
 	struct shk_object_id id;
 	struct shk_error err;
 
-	(void)state;
 	expect_ok(shk_object_id_read(shk_sv("{\"kind\":\"Pod\",\"metadata\":{\"name\":\"p\","
 					    "\"namespace\":\"n\",\"uid\":\"u\",\"labels\":7,"
 					    "\"resourceVersion\":\"5\"},\"spec\":false}"),
@@ -472,7 +461,7 @@ static void test_who_an_object_is(void **state)
 	shk_arena_fini(&arena);
 }
 
-static void test_statuses(void **state)
+static void test_statuses(void **)
 {
 	static const struct {
 		const char *text;
@@ -498,7 +487,6 @@ static void test_statuses(void **state)
 	};
 	struct shk_arena arena = {0};
 
-	(void)state;
 	for (size_t i = 0; i < N(cases); i++) {
 		struct shk_api_status status;
 		struct shk_error err;
@@ -515,14 +503,13 @@ static void test_statuses(void **state)
 	shk_arena_fini(&arena);
 }
 
-static void test_small_kinds(void **state)
+static void test_small_kinds(void **)
 {
 	struct shk_arena arena = {0};
 	struct shk_namespace namespace_;
 	struct shk_priority_class class_;
 	struct shk_error err;
 
-	(void)state;
 	expect_ok(shk_namespace_decode(shk_sv("{\"kind\":\"Namespace\",\"metadata\":{\"name\":"
 					      "\"a\",\"labels\":{\"k\":\"v\"}}}"),
 				       &arena, &namespace_, &err),

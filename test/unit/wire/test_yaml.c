@@ -4,7 +4,7 @@
 #include "shikiri/wire/cluster.h"
 #include "shikiri/wire/value.h"
 
-static void test_kubectl_dialect(void **state)
+static void test_kubectl_dialect(void **)
 {
 	static const char *const cases[][2] = {
 	    {"[&a {p: 1}, *a, &a 2, *a]", "[[{\"p\":1},{\"p\":1},2,2]]"},
@@ -27,7 +27,6 @@ static void test_kubectl_dialect(void **state)
 	    {"{\"p\":0,\"p\":1}\n---\np: 2", "[{\"p\":1},{\"p\":2}]"},
 	};
 
-	(void)state;
 	for (size_t i = 0; i < N(cases); i++) {
 		struct shk_value *value = NULL;
 		struct shk_buf json = {0};
@@ -52,9 +51,8 @@ static void expect_refusal(const char *text, enum shk_status status, const char 
 		     words, words);
 }
 
-static void test_invalid_text(void **state)
+static void test_invalid_text(void **)
 {
-	(void)state;
 	expect_refusal("p: 1\nq: *a", SHK_E_INPUT, "line 2", "*a has no anchor");
 	expect_refusal("&a [*a]", SHK_E_INPUT, "line 1", "contains itself");
 	expect_refusal("kind: A\np: 1\n'kind': A", SHK_E_INPUT, "line 3", "--- missing");
@@ -86,15 +84,14 @@ static void expect_limit(size_t leaf_bytes, int levels, int width, const char *w
 	shk_buf_fini(&text);
 }
 
-static void test_alias_expansion_is_bounded(void **state)
+static void test_alias_expansion_is_bounded(void **)
 {
-	(void)state;
 	expect_limit(1, 30, 9, "limit of 400000 values");
 	expect_limit(10000, 4, 9, "limit of 16777216 bytes");
 	expect_limit(1, 64, 1, "more than 64 deep");
 }
 
-static void test_errors_name_the_line(void **state)
+static void test_errors_name_the_line(void **)
 {
 	static const char *const cases[][2] = {
 	    {"---\n---\nkind: X\n---\nkind: Node\nx: [[1], {}]\nmetadata:\n  name: 5", "(line 8)"},
@@ -104,7 +101,6 @@ static void test_errors_name_the_line(void **state)
 	    {"{\"kind\":\"NodeList\",\"items\":[\n{\"metadata\":\n{\"name\":5}}]}", "(line 3)"},
 	};
 
-	(void)state;
 	for (size_t i = 0; i < N(cases); i++) {
 		struct shk_arena arena = {0};
 		struct shk_cluster cluster = {0};
