@@ -9,21 +9,21 @@ import sys
 from pathlib import Path
 
 MOST_BYTES = 80 * 1024  # of all files together, compressed
-WIDTH = 30
 TYPES = {".css": "text/css; charset=utf-8", ".html": "text/html; charset=utf-8",
          ".js": "text/javascript; charset=utf-8", ".svg": "image/svg+xml"}
 
 
-def literal(data: bytes) -> str:
-    """Octal escapes end after three digits, whatever follows."""
-    lines = ["".join(f"\\{byte:03o}" for byte in data[at:at + WIDTH]) for at in range(0, len(data), WIDTH)]
-    return "\n     ".join(f'"{line}"' for line in lines or [""])
+def embed(data: bytes, path: Path) -> str:
+    """Writes the data to a file beside the C file, and returns a string view of it."""
+    path.write_bytes(data)
+    return f'{{(const char *)(const unsigned char[]){{\n#embed "{path.name}" if_empty(0)\n}}, {len(data)}}}'
 
 
-def row(path: Path, plain: bytes, packed: bytes) -> str:
+def row(folder: Path, path: Path, plain: bytes, packed: bytes) -> str:
     tag = hashlib.sha256(plain).hexdigest()[:16]
     return (f'    {{"{path.name}", "{TYPES[path.suffix]}", "W/\\"{tag}\\"",\n'
-            f"     {{{literal(plain)}, {len(plain)}}},\n     {{{literal(packed)}, {len(packed)}}}}},\n")
+            f"     {embed(plain, folder / f'page-{path.name}')},\n"
+            f"     {embed(packed, folder / f'page-{path.name}.gz')}}},\n")
 
 
 def main(argv: list[str]) -> int:
@@ -41,7 +41,7 @@ def main(argv: list[str]) -> int:
     if total > MOST_BYTES:
         print(f"the page's files: error: {total} bytes compressed, at most {MOST_BYTES}", file=sys.stderr)
         return 65
-    rows = "".join(map(row, paths, plain, packed))
+    rows = "".join(row(Path(argv[1]).parent, *file) for file in zip(paths, plain, packed, strict=True))
     with open(argv[1], "w", encoding="utf-8") as target:
         target.write("/* Made by src/http/page.py from the files of src/ui. */\n"
                      f'#include "page.h"\n\nconst struct shk_page_file shk_page_files[] = {{\n{rows}}};\n'

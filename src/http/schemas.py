@@ -6,8 +6,7 @@
 import json
 import re
 import sys
-
-WIDTH = 90
+from pathlib import Path
 
 
 def keep_open(schema: dict[str, object]) -> dict[str, object]:
@@ -28,10 +27,11 @@ def main(argv: list[str]) -> int:
     if missing:
         print(f"{argv[1]}: error: no schema {', '.join(missing)}", file=sys.stderr)
         return 65
-    lines = [json.dumps(text[at:at + WIDTH]) for at in range(0, len(text), WIDTH)]
+    Path(argv[2]).with_name("schemas.min.json").write_text(text, encoding="ascii")
     with open(argv[2], "w", encoding="utf-8") as target:
         target.write("/* Made by src/http/schemas.py from src/http/schemas.json. */\n"
-                     '#include "openapi.h"\n\nconst char shk_schemas[] =\n    ' + "\n    ".join(lines) + ";\n")
+                     "/* The word __TIME__ makes ccache 4.7 notice a change of the embedded file. */\n"
+                     '#include "openapi.h"\n\nconst char shk_schemas[] = {\n#embed "schemas.min.json"\n, 0};\n')
     return 0
 
 
