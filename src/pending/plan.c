@@ -1,5 +1,6 @@
 #include "shikiri/pending/plan.h"
 
+#include <assert.h>
 #include <stdlib.h>
 
 #include "planning.h"

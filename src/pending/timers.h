@@ -2,8 +2,6 @@
 #ifndef SHIKIRI_PENDING_TIMERS_H
 #define SHIKIRI_PENDING_TIMERS_H
 
-#include <assert.h>
-
 #include "shikiri/pending/plan.h"
 
 /* A plan is made again after: */

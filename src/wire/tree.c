@@ -40,8 +40,9 @@ struct builder {
 	const struct shape *shape; /* of the same; NULL: all of it is kept */
 };
 
-/* The scanner has checked that it fits: an integer 64 bits, a real a double. */
-static json_t *make_number(const char *text, size_t len)
+/* The scanner has checked that it fits: an integer 64 bits, a real a double.
+ * Inlined, its buffer would make the frame of tree_build exceed the limit. */
+[[gnu::noinline]] static json_t *make_number(const char *text, size_t len)
 {
 	char terminated[LONGEST_NUMBER + 1];
 

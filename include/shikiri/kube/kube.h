@@ -69,7 +69,7 @@ static inline bool shk_kube_is_gpu_quota(enum shk_kube_kind kind)
 
 static inline enum shk_kube_kind shk_kube_custom_kind(enum shk_document_kind kind)
 {
-	return (enum shk_kube_kind)(SHK_KUBE_KIND_COUNT + kind - 1);
+	return (enum shk_kube_kind)(SHK_KUBE_KIND_COUNT + (int)kind - 1);
 }
 
 static inline enum shk_document_kind shk_kube_document_kind(enum shk_kube_kind kind)

@@ -369,7 +369,7 @@ static void exact_inverts_decimals(void **)
 
 static void short_buffers_are_respected(void **)
 {
-	char buf[4] = "....";
+	char buf[] = "....";
 
 	shk_parts_exact(SHK_PARTS * 123456, buf, 3);
 	assert_string_equal(buf, "12");
