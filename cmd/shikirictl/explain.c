@@ -38,6 +38,7 @@ static enum cli_exit unknown_code(const char *code)
 	for (const struct cli_reason *reason = cli_reasons; row_of(reason); reason++)
 		codes[n++] = reason->code;
 
+	/* cppcheck-suppress uninitvar ; Only the first n are read. */
 	const char *nearest = shk_str_nearest(code, codes, n);
 
 	if (nearest)

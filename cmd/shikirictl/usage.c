@@ -245,6 +245,7 @@ static void print(struct cli *cli, const char *by, const struct shk_value *answe
 
 	for (size_t i = 0; i < N(columns); i++) {
 		if (is_shown(by, total, i))
+			/* cppcheck-suppress unreadVariable ; The table points to it. */
 			shown[table.n_columns++] = cli->is_narrow && cli->format == CLI_TABLE
 						       ? for_terminal(columns[i])
 						       : columns[i];

@@ -403,6 +403,7 @@ static enum shk_status unknown_key(const char *key, struct shk_error *err)
 			names[n++] = settings[i].key;
 	}
 
+	/* cppcheck-suppress uninitvar ; Only the first n are read. */
 	const char *nearest = shk_str_nearest(key, names, n);
 
 	if (!nearest)

@@ -90,6 +90,7 @@ static const char *tell_held_gpus(struct inquiry *q, const struct shk_view *view
 		kinds++;
 	q->held_node = node;
 	return shk_arena_printf(q->arena, "GPUs or quota that the pod needs are held for %s",
+				/* cppcheck-suppress arrayIndexOutOfBoundsCond ; It stops at all. */
 				holders[kinds]);
 }
 

@@ -49,8 +49,8 @@ enum shk_feed_inbox { SHK_INBOX_DOCUMENTS, SHK_INBOX_GPU_QUOTAS, SHK_INBOX_COUNT
 size_t shk_feed_take_resources(struct shk_feed *feed, enum shk_feed_inbox which,
 			       struct shk_facts *ret_batches[SHK_FEED_BATCHES]);
 
-/* false: it can't be sent, and there will be no reply. */
-bool shk_feed_send(void *feed, const struct shk_kube_request *request);
+/* context is the feed. false: it can't be sent, and there will be no reply. */
+bool shk_feed_send(void *context, const struct shk_kube_request *request);
 /* False for a while after the API server has refused a nomination. feed is not NULL. */
 bool shk_feed_may_nominate(struct shk_feed *feed, int64_t now_ms);
 /* The pod is to be evicted, or only tried; likewise. */

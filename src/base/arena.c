@@ -125,6 +125,7 @@ void shk_arena_reset(struct shk_arena *arena)
 	arena->used = 0;
 	if (!arena->head)
 		return;
+	/* cppcheck-suppress knownPointerToBool ; The list ends. */
 	for (struct shk_arena_block **at = &arena->head; *at; at = &(*at)->next) {
 		if ((*at)->size > (*largest)->size)
 			largest = at;

@@ -32,6 +32,7 @@ const char *shk_policy_groups_with(const struct shk_policy *policy, unsigned kin
 		if ((policy->queue.infer_groups | kind) & (1U << bit))
 			names[n++] = shk_group_kind_names[bit];
 	}
+	/* cppcheck-suppress uninitvar ; Only the first n are read. */
 	return format_list(names, n, arena);
 }
 

@@ -305,7 +305,10 @@ enum shk_status shk_pg_connect(const struct shk_pg_options *options, struct shk_
 				     "expected postgresql://USER@HOST:PORT/DATABASE with libpq's "
 				     "parameters; percent-encode special characters");
 	pg = calloc(1, sizeof *pg);
-	if (!pg || !(pg->uri = strdup(options->uri)))
+	if (!pg)
+		abort();
+	pg->uri = strdup(options->uri);
+	if (!pg->uri)
 		abort();
 	pg->timeout_ms = options->timeout_ms > 0 ? options->timeout_ms : DEFAULT_TIMEOUT_MS;
 	start_session(pg, uri, options->same_server);

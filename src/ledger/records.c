@@ -63,6 +63,7 @@ enum shk_status shk_ledger_applied_put(struct shk_ledger *ledger, const char *fi
 
 	if (status == SHK_OK)
 		status = applied_read(ledger, keys, old, err);
+	/* cppcheck-suppress uninitvar ; It is read only after a success. */
 	if (status != SHK_OK || strcmp(old, hash) == 0)
 		return status;
 	status = applied_write(ledger, keys, hash, err);

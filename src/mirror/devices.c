@@ -230,6 +230,7 @@ static void add(struct shk_slices_object *slices, struct shk_slice_object *slice
 struct shk_slices_object *shk_slices_object_edit(const struct shk_slices_object *old,
 						 const char *name, struct shk_slice_object *slice)
 {
+	/* cppcheck-suppress nullPointerRedundantCheck ; A removal has old. */
 	const char *node = slice ? slice->slice.node : old->node;
 	size_t most = (old ? old->n : 0) + 1;
 	size_t size = 2 * most * sizeof(void *);

@@ -459,6 +459,7 @@ static enum shk_status scan_items(struct reader *r, struct scanner *s, struct it
 
 		if (!status)
 			status = scanner_item(s, &is_end);
+		/* cppcheck-suppress uninitvar ; It is read only after a success. */
 		if (status || is_end)
 			return status;
 		if (scanner_peek(s) != '{') {

@@ -20,7 +20,9 @@ static inline size_t plain_in_vector(const char *at)
 	uint64_t hits[2];
 
 	memcpy(&bytes, at, sizeof bytes);
+	/* cppcheck-suppress bitwiseOnBoolean ; These are vectors. */
 	bytes = (bytes < 0x20) | (bytes == '"') | (bytes == '\\'); /* 0x80 and above are negative */
+	/* cppcheck-suppress bufferAccessOutOfBounds ; The vector has 16 bytes. */
 	memcpy(hits, &bytes, sizeof hits);
 	if ((hits[0] | hits[1]) == 0)
 		return sizeof bytes;

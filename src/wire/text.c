@@ -31,6 +31,7 @@ char *text_clip(struct shk_arena *arena, const char *text)
 	if (!text)
 		return NULL;
 	return shk_arena_strndup(
+	    /* cppcheck-suppress uninitvar ; The next argument fills it. */
 	    arena, out,
 	    copy_printable((struct shk_sv){text, strnlen(text, sizeof out + 1)}, sizeof out, out));
 }

@@ -425,7 +425,10 @@ static enum shk_status take_value(struct reader *r, const yaml_event_t *event, s
 	double real = 0;
 	json_t *value = NULL;
 
-	switch (is_resolved(event) ? yaml_scalar_read(text, &integer, &real) : YAML_SCALAR_STRING) {
+	enum yaml_scalar_type type =
+	    is_resolved(event) ? yaml_scalar_read(text, &integer, &real) : YAML_SCALAR_STRING;
+
+	switch (type) {
 	case YAML_SCALAR_NULL:
 		value = json_null();
 		break;

@@ -37,7 +37,7 @@ def cluster(scene, names):
     budgets = [{"apiVersion": "policy/v1", "kind": "PodDisruptionBudget", "metadata": {"name": "some", "namespace": ns},
                 "spec": {"selector": {"matchLabels": {"pdb": "True"}}}, "status": {"disruptionsAllowed": scene.disruptions}}
                for ns in sorted({one.namespace for one in scene.running})]
-    return [*map(shapes.cards, names, scene.nodes), *budgets, *MARKER,
+    return [*map(shapes.cards, names, scene.nodes, strict=True), *budgets, *MARKER,
             *(manifest(scene, one, names) for one in scene.running + scene.job)]
 
 

@@ -2,6 +2,7 @@
 import subprocess
 
 import analysis
+import lint
 import run_clang_tidy
 
 
@@ -17,7 +18,7 @@ def test_only_a_pass_with_the_same_inputs_is_reused(tmp_path, monkeypatch, capsy
         analysis.digest.cache_clear()
         command = {"directory": str(tmp_path), "file": str(tmp_path / "a.c"),
                    "command": f"ccache cc -DOFFSET={offset} -MD -MQ a.o -MF a.o.d -o a.o -c a.c"}
-        status = analysis.run("cppcheck", [settings], [command],
+        status = analysis.run(lint.tool("cppcheck"), [settings], [command],
                               lambda database, _: [f"--project={database}", "--error-exitcode=1", *options])
         return status == 0, "1 of them unchanged" in capsys.readouterr().out
 

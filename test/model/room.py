@@ -25,7 +25,7 @@ class Unit:
 
     @staticmethod
     @cache
-    def of(text: str) -> "Unit":
+    def of(text: str) -> Unit:
         rest, _, pool = text.partition("@")
         words = rest.split("/")
         n = 1 if words[0] in UNITS else 2
@@ -42,13 +42,13 @@ class Unit:
     def covers(self, group: Group) -> bool:
         return (not self.model or self.model in models(group[0])) and self.pool in ("", group[1]) and self.kind in ("", group[2])
 
-    def lies_within(self, other: "Unit") -> bool:
+    def lies_within(self, other: Unit) -> bool:
         return other.model in ("", self.model) and other.pool in ("", self.pool) and other.kind in ("", self.kind)
 
-    def is_as_narrow_as(self, other: "Unit") -> bool:
+    def is_as_narrow_as(self, other: Unit) -> bool:
         return self.lies_within(other) and (not other.is_resource or self.name == other.name)
 
-    def overlaps(self, wider: "Unit") -> bool:
+    def overlaps(self, wider: Unit) -> bool:
         return self.is_as_narrow_as(wider) if self.is_resource else self.lies_within(wider)
 
 

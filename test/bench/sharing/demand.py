@@ -27,7 +27,7 @@ class Workload(NamedTuple):
     pods: list[Pod]
     node_gpus: int = 4
 
-    def on_nodes_of(self, gpus: int) -> "Workload":
+    def on_nodes_of(self, gpus: int) -> Workload:
         """Returns the same pods, teams and GPUs, in nodes of another size."""
         return self._replace(nodes=self.nodes * self.node_gpus // gpus, node_gpus=gpus)
 
