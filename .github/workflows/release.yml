@@ -20,13 +20,15 @@ jobs:
   build:
     runs-on: ubuntu-24.04
     container:
-      image: debian:12 # for the package; the image gets Debian 13's libraries on any build machine
+      image: python:3.15-bookworm # Debian 12 for the package; the image gets Debian 13's libraries on any build machine
       options: --init
+    env:
+      CC: clang-22
     timeout-minutes: 90
     steps:
-    - name: Install git, so that the checkout has its history
-      run: apt-get update && apt-get install -y --no-remove --no-install-recommends ca-certificates debhelper git
-    - uses: actions/checkout@v5
+    - name: Install the packaging tools
+      run: apt-get update && apt-get install -y --no-remove --no-install-recommends debhelper
+    - uses: actions/checkout@v7
       with:
         fetch-depth: 0
         persist-credentials: false
@@ -60,7 +62,7 @@ jobs:
     permissions:
       contents: write
     steps:
-    - uses: actions/checkout@v5
+    - uses: actions/checkout@v7
       with:
         persist-credentials: false
     - uses: actions/download-artifact@v7

@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 """Writes cluster.json: the example cluster, as `kubectl get nodes,pods,namespaces,priorityclasses,
-resourcequotas -A -o json` prints it. Same output every time; needs Python 3.9 and nothing else.
+resourcequotas -A -o json` prints it. Same output every time; needs only Python's standard library.
 
     python3 deploy/example/make_cluster.py > deploy/example/cluster.json
 
