@@ -37,7 +37,7 @@ jobs:
       with:
         fetch-depth: 0
         persist-credentials: false
-    - uses: actions/setup-python@v6
+    - uses: actions/setup-python@v7
       if: matrix.cc == 'gcc' # The other image has Python.
       with:
         python-version-file: .python-version
@@ -48,7 +48,7 @@ jobs:
     - uses: actions/setup-node@v7
       with:
         node-version: 26
-    - uses: mamba-org/setup-micromamba@v2
+    - uses: mamba-org/setup-micromamba@v3
       with:
         init-shell: none
     - name: Test

@@ -7,7 +7,7 @@ from pathlib import Path
 import lint
 
 # Words of ours that codespell takes for others.
-OURS = "aks,ans,bund,fo,hist,nd,ot,te,updat,upto,wieght"
+OURS = "aks,ans,atmost,bund,fo,hist,nd,notin,ot,te,tennant,tru,updat,upto,wieght"
 
 
 def check(root: Path) -> list[str]:
