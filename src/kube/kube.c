@@ -101,8 +101,8 @@ static int listen_to(CURL *, curl_socket_t socket, int what, void *context, void
 		(void)epoll_ctl(client->sockets, EPOLL_CTL_DEL, socket, NULL);
 		return 0;
 	}
-	event.events |= what & CURL_POLL_IN ? EPOLLIN : 0U;
-	event.events |= what & CURL_POLL_OUT ? EPOLLOUT : 0U;
+	event.events |= (what & CURL_POLL_IN) ? EPOLLIN : 0U;
+	event.events |= (what & CURL_POLL_OUT) ? EPOLLOUT : 0U;
 	if (epoll_ctl(client->sockets, EPOLL_CTL_ADD, socket, &event) != 0)
 		(void)epoll_ctl(client->sockets, EPOLL_CTL_MOD, socket, &event);
 	return 0;
