@@ -4,7 +4,7 @@
 
 #include <string.h>
 
-#include "shikiri/advice/revision.h"
+#include "shikiri/core/revision.h"
 
 /* How a change of an object reaches its Pending pod. */
 enum method {

@@ -3,7 +3,7 @@
 
 #include <string.h>
 
-#include "shikiri/advice/revision.h"
+#include "shikiri/core/revision.h"
 #include "shikiri/core/draft.h"
 #include "shikiri/core/node_fault.h"
 #include "shikiri/core/node_health.h"

@@ -1,6 +1,6 @@
 /* revision.h - workloads that keep the pods of an old revision until the new ones run. Pure. */
-#ifndef SHIKIRI_ADVICE_REVISION_H
-#define SHIKIRI_ADVICE_REVISION_H
+#ifndef SHIKIRI_CORE_REVISION_H
+#define SHIKIRI_CORE_REVISION_H
 
 #include "shikiri/base/arena.h"
 #include "shikiri/core/model.h"

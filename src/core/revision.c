@@ -1,4 +1,4 @@
-#include "shikiri/advice/revision.h"
+#include "shikiri/core/revision.h"
 
 #include <string.h>
 
