@@ -71,4 +71,10 @@ int64_t shk_offers_price(const struct shk_weight *weight);
 /* Whether the allocation has DRA devices, and all of them are tainted. */
 bool shk_offers_are_tainted(const struct shk_node_devices *devices, const struct shk_alloc *alloc);
 
+/* NVIDIA's driver lists one device of this type on each node, for monitoring. It is no GPU, and the
+ * driver refuses to prepare it for a claim without adminAccess. */
+bool shk_device_is_admin(const struct shk_device *device);
+bool shk_result_is_admin_device(const struct shk_device_result *result,
+				const struct shk_node_base *base);
+
 #endif
