@@ -454,6 +454,7 @@ run_suite() {
 		run_counted sim-whole-busy 600 build-release/test/sim/sim --first 11900001 --seeds 10 --max-faulty 4
 		run_counted sim-guide 600 build-release/test/sim/sim --guide --first 50001 --seeds 100
 		run_counted sim-small 600 build-release/test/sim/sim --first 10000001 --seeds 500
+		run_counted sim-rollouts 600 build-release/test/sim/sim --first 12000001 --seeds 200 --max-faulty 2
 		run_counted sim-busy 1800 build-release/test/sim/sim --first 8100001 --seeds 60 --max-faulty 4
 		SHIKIRI_BUILD="$TOP/build-release" run_counted sim-checkpoint 600 python3 "${PYTEST[@]}" test/sim
 		[[ $MODE != full ]] || run_counted sim-circles 1800 build-release/test/sim/sim --search 200

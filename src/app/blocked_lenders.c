@@ -5,7 +5,7 @@
 #define ENTRIES_PER_TENANT 4
 
 #define OF_THE_JOB (SHK_HINDRANCE_NEVER_PREEMPTS | SHK_HINDRANCE_GROUP_SIZE)
-#define TEMPORARY  (SHK_HINDRANCE_DELAY | SHK_HINDRANCE_COOLDOWN)
+#define TEMPORARY  (SHK_HINDRANCES_OF_AGE | SHK_HINDRANCE_COOLDOWN)
 
 /* Searches again, for the fewest pods. */
 static const char *name_guaranteed_pods(struct shk_reclaim_preview *preview,

@@ -59,7 +59,8 @@ struct shk_waitlist {
 	size_t next_named;
 	struct {
 		char uid[64];
-		int64_t ms;      /* 0: the slot is free */
+		int64_t ms; /* 0: the slot is free */
+		int64_t wait_ms;
 	} put_off[MOST_PUT_OFF]; /* not in the entries, because the watch may not show the pod yet
 				  */
 };

@@ -12,6 +12,7 @@ struct shk_node_edit {
 	size_t n;
 	size_t cap;
 	struct shk_load load;
+	int64_t freed_s;
 };
 
 /* The edit of a node, begun if there is none. Valid until the next edit or settle. */

@@ -11,7 +11,7 @@ usage: test/e2e/run.sh [GO TEST FLAG]...      such as -run TestChurn
   SHIKIRI_E2E_LAG          longest random delay of the API server's responses and watch events to shikirid, such as 200ms (none)
   SHIKIRI_E2E_CHURN        duration of the churn test (30s)
   SHIKIRI_E2E_PODS         backlog of the benchmarks TestAThousandPods (1000), TestDeepQueueDelay (2000) and TestDeepQueueOrder (10000)
-  SHIKIRI_E2E_ROUNDS       rounds of TestAThousandPods (9), TestSinglePodsBesideGroups (6), TestDeepQueueDelay (at most 8) and TestAgainstQuotasAndKueue (5)
+  SHIKIRI_E2E_ROUNDS       rounds of TestRolloutsWithRoomEvictNobody (1), TestAThousandPods (9), TestSinglePodsBesideGroups (6), TestDeepQueueDelay (at most 8) and TestAgainstQuotasAndKueue (5)
   SHIKIRI_E2E_ROWS         regular expression that selects a benchmark's rows by name (all)
   SHIKIRI_E2E_SEED         seed of the first round of TestAgainstQuotasAndKueue (1)
   SHIKIRI_E2E_DELAY        how long its jobs hold their GPUs before and after their work, except under Kueue (1s)

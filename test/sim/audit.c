@@ -173,9 +173,13 @@ static bool are_one_victim(const struct life *a, const struct life *b)
 		 a->spec->tenant != round->pods[0]->spec->tenant));
 }
 
-/* Or gone. shikirid knows of an eviction at once, and of any other end when the watch shows it. */
+/* Or gone. shikirid knows of an eviction at once, and of any other end when the watch shows it.
+ * A rollout's new pod has the room of the old pods that it came to replace, even if no watch has
+ * shown their deletion. */
 static bool is_leaving(const struct life *life, const struct round *round)
 {
+	if (life->doomed_ms <= round->pods[0]->created_ms && life->spec == round->pods[0]->spec)
+		return life->gone_ms - round->at_ms <= LEAVING_MS;
 	return (life->evicted_in
 		    ? life->evicted_in < round
 		    : earlier(life->deleted_ms, life->gone_ms) <= round->at_ms - WATCH_MS) &&

@@ -75,7 +75,7 @@ struct pod *pod_create(int workload, int index)
 	bool is_gated = world.scene->has_gate && spec->resource != NO_GPU;
 	struct pod *pod = world.pods;
 
-	while (pod->id)
+	while (pod->id || pod->counted_ms)
 		pod++;
 	world.n_slots = later(world.n_slots, (int)(pod - world.pods) + 1);
 	assert(world.n_slots < MAX_PODS);
@@ -93,6 +93,7 @@ struct pod *pod_create(int workload, int index)
 	    .created_ms = world.now_ms,
 	    .is_gated = is_gated,
 	    .was_gated = is_gated,
+	    .revision = world.workloads[workload].revision,
 	    .due_ms = NEVER,
 	    .attempt_ms = NEVER,
 	};
@@ -124,7 +125,7 @@ static void replace(const struct pod *pod)
 {
 	struct workload *workload = &world.workloads[pod->workload];
 
-	if (!workload->is_deleted && pod->spec->controller != BARE_PODS)
+	if (!workload->is_deleted && pod->spec->controller != BARE_PODS && workload->revision == 0)
 		workload->create_ms[pod->index] =
 		    world.now_ms + 30 + pod->spec->pause_s * SECOND +
 		    (int)(scene_hash(world.scene->seed, -3, world.now_ms) % 1000);
@@ -163,6 +164,8 @@ static void remove_object(struct pod *pod)
 		replace(pod);
 	if (!pod->is_removed)
 		pod->id = 0;
+	if (!pod->id && pod->deleted_ms && world.scene->scheduler_lag_ms)
+		pod->counted_ms = world.now_ms + world.scene->scheduler_lag_ms;
 	scheduler_cluster_changed();
 	note_change();
 }
@@ -614,7 +617,8 @@ bool cluster_is_settled(void)
 {
 	FOR_PODS(pod) {
 		int lost_ms = pod->node == NO_NODE ? 0 : world.nodes[pod->node].lost_ms;
-		int overdue_ms = pod->deleted_ms + pod->spec->grace_s * SECOND + OVERDUE_AFTER;
+		int overdue_ms =
+		    pod->deleted_ms + allowed_stop_s(pod->spec) * SECOND + OVERDUE_AFTER;
 
 		if (pod->deleted_ms &&
 		    world.now_ms <

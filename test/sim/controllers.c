@@ -229,9 +229,10 @@ void controllers_step(void)
 			publish_job(i, !world.workloads[i].is_deleted);
 	}
 	predictions_step();
+	rollouts_step();
 }
 
 int controllers_next_ms(void)
 {
-	return predictions_next_ms();
+	return earlier(predictions_next_ms(), rollouts_next_ms());
 }

@@ -40,6 +40,7 @@ void history_note(struct pod *pod, bool is_gone)
 		*pod->life = (struct life){
 		    .spec = pod->spec,
 		    .created_ms = world.now_ms,
+		    .doomed_ms = NEVER,
 		    .gone_ms = NEVER,
 		    .guaranteed = read_quota(pod->spec->tenant).guaranteed[pod->spec->resource]};
 		memcpy(pod->life->name, pod->name, sizeof pod->name);

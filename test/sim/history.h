@@ -12,7 +12,8 @@ struct life {
 	char name[24];
 	int node;
 	int created_ms;
-	int bound_ms; /* when kube-scheduler chose the node */
+	int bound_ms;  /* when kube-scheduler chose the node */
+	int doomed_ms; /* The Deployment controller has then decided to replace it. */
 	int deleted_ms;
 	int gone_ms;
 	int guaranteed;                 /* its tenant's devices of its resource, at its creation */
@@ -70,7 +71,7 @@ static inline bool runs_at(const struct life *life, int at_ms)
 static inline bool is_overdue_at(const struct life *life, int at_ms)
 {
 	return holds_at(life, at_ms) &&
-	       at_ms - life->spec->grace_s * SECOND - OVERDUE_AFTER > life->deleted_ms;
+	       at_ms - allowed_stop_s(life->spec) * SECOND - OVERDUE_AFTER > life->deleted_ms;
 }
 
 static inline bool share_guarantee(const struct life *a, const struct life *b)

@@ -615,7 +615,7 @@ void scene_generate(int seed, struct scene *ret_scene)
 	memset(ret_scene, 0, sizeof *ret_scene);
 	ret_scene->seed = seed;
 	if (scene_make_busy(ret_scene) || scene_make_mixed(ret_scene) ||
-	    scene_make_whole(ret_scene))
+	    scene_make_whole(ret_scene) || scene_make_rollouts(ret_scene))
 		return;
 	choose_features(g);
 	sharpen_features(g);

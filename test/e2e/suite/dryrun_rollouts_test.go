@@ -12,6 +12,9 @@ import (
 
 const labDeployments = "/apis/apps/v1/namespaces/lab/deployments"
 
+// A new pod waits so long beside an old one that hangs.
+const oldPodsAwaited = 2 * time.Minute
+
 type serviceSize struct{ replicas, gpus int }
 
 // A rolloutCase has a node of its own, which the service, two jobs of a lower priority and the spare GPUs fill.
@@ -33,7 +36,7 @@ var rolloutCases = []rolloutCase{
 	{name: "smaller", old: serviceSize{1, 2}, next: serviceSize{2, 1}, surge: 1, spare: 1, evicts: true},
 	{name: "slow", old: serviceSize{2, 1}, next: serviceSize{2, 1}, surge: 1, spare: 1, grace: 600, evicts: true},
 	{name: "doubled", old: serviceSize{2, 1}, next: serviceSize{2, 1}, surge: 1, spare: 2, grace: 600},
-	{name: "surgeless", old: serviceSize{2, 1}, next: serviceSize{2, 1}, unavailable: 1, grace: 600, evicts: true},
+	{name: "surgeless", old: serviceSize{1, 1}, next: serviceSize{1, 1}, unavailable: 1, grace: 600, evicts: true},
 }
 
 func (c rolloutCase) manifest(size serviceSize, options ...bed.Option) object {
@@ -94,13 +97,13 @@ func (c rolloutCase) run(b *bed.Bed) {
 	next["spec"].(object)["minReadySeconds"] = 300
 	report := dryRun(b, next)
 	b.Must(b.Admin.Merge(labDeployments+"/"+c.name, next))
-	bed.Await(b.T, "the first step is complete", 2*bed.Patience, func() bool {
+	bed.Await(b.T, "the first step is complete", oldPodsAwaited+2*bed.Patience, func() bool {
 		c.releaseNewPod(b)
 		isOld := func(pod kube.Pod) bool { return pod.Metadata.Labels["revision"] == "" }
 		return len(slices.DeleteFunc(podSet{b, "lab", c.name}.bound(), isOld)) == c.surge+c.unavailable
 	})
 	b.Must(b.Admin.Merge(labDeployments+"/"+c.name, object{"spec": object{"minReadySeconds": 0}}))
-	bed.Await(b.T, "the rollout is complete", 2*bed.Patience, func() bool {
+	bed.Await(b.T, "the rollout is complete", oldPodsAwaited+2*bed.Patience, func() bool {
 		c.releaseNewPod(b)
 		return c.isComplete(b)
 	})
@@ -110,15 +113,19 @@ func (c rolloutCase) run(b *bed.Bed) {
 	}
 }
 
+// shikiri runs as local processes, so its own Deployments must get no pods. No other test may share the API server.
+func startDeploymentControllers(b *bed.Bed) {
+	b.Must(b.Admin.Delete("/apis/apps/v1/namespaces/shikiri-system/deployments"))
+	b.Must(b.StartControllers("deployment-controller,replicaset-controller"))
+}
+
 func TestDryRunsPredictRollouts(t *testing.T) {
 	setup := bed.Setup{Direct: true, APIServer: []string{}, Tenants: []bed.Tenant{{Name: "lab"}}}
 	for _, c := range rolloutCases {
 		setup.Nodes = append(setup.Nodes, node(c.name, gpu.Whole(c.old.replicas*c.old.gpus+2+c.spare)))
 	}
 	b := bed.Make(t, setup)
-	// shikiri runs as local processes, so its own Deployments must get no pods. No other test shares this API server.
-	b.Must(b.Admin.Delete("/apis/apps/v1/namespaces/shikiri-system/deployments"))
-	b.Must(b.StartControllers("deployment-controller,replicaset-controller"))
+	startDeploymentControllers(b)
 	defer b.StopControllers()
 	for _, c := range rolloutCases {
 		b.Run(c.name, func(*testing.T) { c.run(b) })

@@ -3,7 +3,6 @@
 package suite
 
 import (
-	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -27,14 +26,6 @@ import (
 
 // manyPods is the size of the backlog. There is a node for every two pods.
 var manyPods = positiveSetting("SHIKIRI_E2E_PODS", "1000")
-
-func positiveSetting(name, fallback string) int {
-	n, err := strconv.Atoi(cmp.Or(os.Getenv(name), fallback))
-	if err != nil || n < 1 {
-		log.Fatalf("%s must be a positive number", name)
-	}
-	return n
-}
 
 // contender is one way to schedule the backlog.
 type contender struct {

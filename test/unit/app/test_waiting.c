@@ -196,12 +196,17 @@ static void a_pod_that_was_put_off_is_taken_once_it_is_due(void **)
 	struct shk_waitlist *list = shk_waitlist_new();
 	struct shk_arena arena = {0};
 
-	shk_waitlist_put_off(list, "again", 10);
-	shk_waitlist_put_off(list, "due", 20);
-	shk_waitlist_put_off(list, "again", 30);
-	assert_string_equal(shk_waitlist_take_put_off(list, 30, NULL, NULL, &arena), "due");
-	assert_null(shk_waitlist_take_put_off(list, 30, NULL, NULL, &arena));
+	shk_waitlist_put_off(list, "again", 10, 5);
+	shk_waitlist_put_off(list, "due", 20, 5);
+	shk_waitlist_put_off(list, "again", 30, 5);
+	assert_int_equal(shk_waitlist_next_retry_ms(list, 20), 26);
+	assert_int_equal(shk_waitlist_next_retry_ms(list, 26), 36);
+	assert_string_equal(shk_waitlist_take_put_off(list, 35, NULL, NULL, &arena), "due");
+	assert_null(shk_waitlist_take_put_off(list, 35, NULL, NULL, &arena));
 	assert_int_equal(shk_waitlist_count_put_off(list, 0), 1);
+	assert_string_equal(shk_waitlist_take_put_off(list, 36, NULL, NULL, &arena), "again");
+	shk_waitlist_put_off(list, "long", 40, SHK_PUT_OFF_MS);
+	assert_int_equal(shk_waitlist_next_retry_ms(list, 0), INT64_MAX);
 	shk_arena_fini(&arena);
 	shk_waitlist_free(list);
 }
