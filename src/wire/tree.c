@@ -40,9 +40,8 @@ struct builder {
 	const struct shape *shape; /* of the same; NULL: all of it is kept */
 };
 
-/* The scanner has checked that it fits: an integer 64 bits, a real a double.
- * Inlined, its buffer would make the frame of tree_build exceed the limit. */
-[[gnu::noinline]] static json_t *make_number(const char *text, size_t len)
+/* The scanner has checked that it fits: an integer 64 bits, a real a double. */
+static json_t *make_number(const char *text, size_t len)
 {
 	char terminated[LONGEST_NUMBER + 1];
 
@@ -118,7 +117,8 @@ static enum shk_status attach(struct builder *b, struct shk_sv key, json_t *valu
 
 /* Fills the list that was just opened, and closes it. The other items are checked, but not built.
  */
-static enum shk_status take_last_match(struct builder *b)
+/* If this were inlined, its scanner would make the frame of tree_build exceed the limit. */
+[[gnu::noinline]] static enum shk_status take_last_match(struct builder *b)
 {
 	static const struct shk_scan_limits limits = {.max_bytes = UINT32_MAX,
 						      .max_depth = SCANNER_MAX_DEPTH,
