@@ -1,4 +1,6 @@
 """An HTTP client that controls every byte, so that tests can also send malformed requests."""
+import _ssl
+import ctypes
 import json
 import socket
 import ssl
@@ -47,7 +49,12 @@ class Raw:
     def send(self, data):
         if isinstance(data, str):
             data = data.encode("latin-1")
-        self.sock.sendall(data)
+        try:
+            self.sock.sendall(data)
+        except OSError:
+            # Python 3.15 leaves this error in the thread's queue of OpenSSL, and would raise it on the next connection.
+            ctypes.CDLL(getattr(_ssl, "__file__", None)).ERR_clear_error()
+            raise
 
     def send_some(self, data):
         """Sends until the other side has had enough."""
