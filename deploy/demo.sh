@@ -53,6 +53,9 @@ clean_up() {
 
 build_programs() {
 	local log=$work/build.log
+	if grep -qs -e -std=c17 "$build/build.ninja"; then
+		fail "$build was set up for C17; delete it, and run the demo again"
+	fi
 	if [ ! -f "$build/build.ninja" ]; then
 		note "setting up $build (release, without the tests)"
 		meson setup "$build" "$top" --buildtype=release -Dtests=false >"$log" 2>&1 ||

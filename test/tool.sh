@@ -50,7 +50,7 @@ install_prebuilt() {
 }
 
 install_from_source() {
-	[[ $go_package ]] || { echo "tool.sh: install $name $oldest or later, or micromamba" && exit 69; }
+	[[ $go_package && $(command -v go) ]] || { echo "tool.sh: install $name $oldest or later, or micromamba" && exit 69; }
 	GOBIN=$prefix/bin GOTOOLCHAIN=local CGO_ENABLED=0 go install -trimpath "$go_package@v$version"
 }
 

@@ -20,14 +20,14 @@ jobs:
   build:
     runs-on: ubuntu-24.04
     container:
-      image: python:3.15-bookworm # Debian 12 for the package; the image gets Debian 13's libraries on any build machine
+      image: python:3.15-slim-bookworm # Debian 12 for the package; the image gets Debian 13's libraries on any build machine
       options: --init
     env:
       CC: clang-22
     timeout-minutes: 90
     steps:
-    - name: Install the packaging tools
-      run: apt-get update && apt-get install -y --no-remove --no-install-recommends debhelper
+    - name: Install git, so that the checkout has its history
+      run: apt-get update && apt-get install -y --no-remove --no-install-recommends debhelper git
     - uses: actions/checkout@v7
       with:
         fetch-depth: 0
