@@ -3,7 +3,7 @@ import pytest
 
 import shapes
 from harness import API
-from test_dra_devices import allocations, dry_run, running, user
+from test_dra_devices import allocated, allocations, dry_run, running, user
 from test_usable_guarantees import owner
 from town import listed
 
@@ -34,3 +34,13 @@ def test_a_pod_that_has_it_holds_no_gpu(make_daemon, a_class):
                           *running("job", "a", "gpu-0")], KEEPERS)
     assert list(allocations(daemon)) == ["job"]
     assert [code(daemon, count) for count in (1, 2)] == ["Fits", "QuotaBorrowUnavailable"]
+
+
+@pytest.mark.parametrize("a_class, code", [(BY_TYPE, ""), (BY_DRIVER, "ResourceNotOffered")], ids=["by type", "by driver"])
+def test_a_bind_with_it_allocates_nothing(make_daemon, a_class, code):
+    """A pod that asked for a GPU, and was given this device instead, is refused."""
+    monitor = user("monitor", "monitor")
+    claim = allocated("monitor", "a", ["gpu-admin"], monitor, a_class=a_class["metadata"]["name"])
+    daemon = make_daemon([*NODE, a_class, monitor, claim], KEEPERS)
+    assert daemon.extender.post("/scheduler/v1/bind", shapes.binding(monitor, "a")).json()["Error"].partition(":")[0] == code
+    assert allocations(daemon) == {}
