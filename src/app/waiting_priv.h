@@ -57,6 +57,11 @@ struct shk_waitlist {
 		int64_t ms;
 	} named[MOST_NAMED]; /* the oldest are forgotten first */
 	size_t next_named;
+	struct doubt {
+		uint64_t hash; /* It is of the UID. */
+		int64_t first_s;
+		int64_t last_s;
+	} doubts[MOST_PUT_OFF];
 	struct {
 		char uid[64];
 		int64_t ms; /* 0: the slot is free */

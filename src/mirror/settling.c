@@ -2,8 +2,10 @@
 
 #include <string.h>
 
+#include "shikiri/core/fit.h"
 #include "shikiri/core/leaving.h"
 #include "shikiri/core/revision.h"
+#include "shikiri/core/workload.h"
 #include "shikiri/mirror/forecast.h"
 
 /* Times have whole seconds, so this waits for at least three. */
@@ -39,47 +41,74 @@ int64_t shk_edition_rollout_settles_s(const struct shk_edition *edition, const s
 		for (size_t k = 0; k < node->n_residents; k++) {
 			const struct shk_alloc *alloc = node->residents[k].alloc;
 
-			if (!shk_alloc_is_deleted(alloc) && find_old_pod(edition, alloc, pod))
+			/* The ids only spare a scale-up the lookup of each sibling. */
+			if (!shk_workloads_are_same(alloc->workload_id, pod->owner_id) &&
+			    !shk_alloc_is_deleted(alloc) && find_old_pod(edition, alloc, pod))
 				return end_s;
 		}
 	}
 	return 0;
 }
 
-int64_t shk_edition_node_settles_s(const struct shk_edition *edition, const char *node,
-				   int64_t now_s)
+static bool passes(const struct shk_view *view, size_t index, const struct shk_moment *moment,
+		   const struct shk_claim *claim)
 {
-	size_t index = (size_t)shk_edition_node_index(edition, node);
+	const struct shk_node *node = view->nodes[index];
 
-	return settles_s(shk_edition_node(edition, index)->freed_s, now_s);
+	return shk_fit_is_eligible(claim, node) &&
+	       shk_decide_node(view, moment, (struct shk_question){.claim = claim},
+			       node->base->facts->name)
+		       .reason == SHK_FITS;
+}
+
+struct shk_freed_node shk_edition_find_freed_node(const struct shk_edition *edition,
+						  const struct shk_moment *moment,
+						  const struct shk_claim *claim)
+{
+	for (size_t i = 0; i < edition->view.n_nodes; i++) {
+		int64_t end_s = settles_s(shk_edition_node(edition, i)->freed_s, moment->now_s);
+
+		if (end_s && passes(&edition->view, i, moment, claim))
+			return (struct shk_freed_node){edition->directory->names[i], end_s};
+	}
+	return (struct shk_freed_node){0};
 }
 
 /* Most servers stop long before their grace period ends. One that does not may hang. */
 static bool is_awaited(const struct shk_edition *edition, const struct shk_alloc *alloc,
 		       const struct shk_pod *pod, int64_t now_s)
 {
-	const struct shk_pod *old =
-	    shk_alloc_is_deleted(alloc) ? find_old_pod(edition, alloc, pod) : NULL;
+	const struct shk_pod *old = shk_alloc_is_leaving(alloc, &edition->view, now_s)
+					? find_old_pod(edition, alloc, pod)
+					: NULL;
 
-	return old && shk_edition_leaves_at_s(edition, alloc->uid, now_s) > 0 &&
-	       !shk_edition_leaves_soon(edition, alloc, now_s) &&
-	       old->deletion_due_s - old->deletion_grace_s > now_s - SHK_AWAITED_S;
+	return old && old->deletion_due_s - old->deletion_grace_s > now_s - SHK_AWAITED_S;
 }
 
-bool shk_edition_release_replaced(const struct shk_edition *edition, const struct shk_pod *pod,
-				  int64_t now_s, struct shk_draft *draft)
+bool shk_edition_awaits_old_pods(const struct shk_edition *edition, const struct shk_moment *moment,
+				 const struct shk_claim *claim, struct shk_arena *arena)
 {
-	bool has_any = false;
+	struct shk_draft soon;
+	struct shk_draft later;
+	bool has_old_pods = false;
 
-	for (size_t i = 0; i < draft->view.n_nodes; i++) {
-		const struct shk_node *node = draft->view.nodes[i];
+	shk_draft_begin(&soon, &edition->view, arena);
+	shk_edition_release_leaving(edition, moment->now_s, &soon);
+	shk_draft_begin(&later, &soon.view, arena);
+	for (size_t i = 0; i < soon.view.n_nodes; i++) {
+		const struct shk_node *node = soon.view.nodes[i];
 
 		for (size_t k = 0; k < node->n_residents; k++) {
-			if (!is_awaited(edition, node->residents[k].alloc, pod, now_s))
+			if (!is_awaited(edition, node->residents[k].alloc, claim->pod,
+					moment->now_s))
 				continue;
-			shk_draft_release(draft, node->residents[k].alloc);
-			has_any = true;
+			shk_draft_release(&later, node->residents[k].alloc);
+			has_old_pods = true;
 		}
 	}
-	return has_any;
+	for (size_t i = 0; i < soon.view.n_nodes && has_old_pods; i++) {
+		if (passes(&later.view, i, moment, claim) && !passes(&soon.view, i, moment, claim))
+			return true;
+	}
+	return false;
 }

@@ -87,6 +87,35 @@ def test_a_pod_waits_for_the_scheduler_to_see_an_end(site, new):
     assert JUST_FREED not in explain(here.daemon).text
 
 
+@pytest.mark.parametrize("freed", ["n1", "n2"])
+def test_the_freed_node_need_not_be_the_only_one_with_room(site, freed):
+    new = replica("p", "v2")
+    here = site([stopping(replica("old", "v1", freed), 10, 30), new], n_nodes=3)
+    here.end("old")
+    assert here.preempt(new) == ("justFreed", False)
+
+
+def test_an_end_on_a_node_that_the_pod_does_not_select_is_no_cause(site):
+    new = replica("p", "v2")
+    new["spec"]["affinity"] = {"nodeAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": {"nodeSelectorTerms": [
+        {"matchFields": [{"key": "metadata.name", "operator": "NotIn", "values": ["n2"]}]}]}}}
+    here = site([replica("other", "v1", "n2", service="other"), new], n_nodes=3)
+    here.end("other")
+    assert here.preempt(new) == ("seemsToFit", True)
+
+
+def test_pods_that_keep_ending_delay_it_for_half_a_minute(site):
+    new = pod("l", "p", 1, priority=100)
+    here = site([pod("l", "short-0", 1, "n1", priority=100)])
+    evicts = []
+    for s in range(0, 33, 3):
+        here.clock.set(NOW + s)
+        here.end(f"short-{s}")
+        evicts.append(here.preempt(new, s)[1])
+        assert here.daemon.admin.post(API + "/emulate/pods", pod("l", f"short-{s + 3}", 1, "n1", priority=100)).status in (200, 201)
+    assert evicts == [False] * 10 + [True]
+
+
 def test_a_pod_that_needs_a_volume_slot_is_not_delayed(site):
     """Only kube-scheduler knows why the pod cannot use n1. An end on another node is no cause to wait."""
     new = replica("p", "v2")
@@ -133,6 +162,25 @@ def test_slow_old_pods_are_awaited_for_two_minutes(site):
     assert OLD_PODS in explain(here.daemon).text
     assert [here.preempt(new, s) for s in (0, 119, 120)] == [("oldPods", False), ("oldPods", False), ("notSoon", True)]
     assert OLD_PODS not in explain(here.daemon).text
+
+
+@pytest.mark.parametrize("own, other", [("n1", "n2"), ("n2", "n1")])
+def test_they_are_awaited_beside_another_slow_pod(site, own, other):
+    new = replica("p", "v2")
+    here = site([stopping(replica("old", "v1", own), 0, 600), stopping(replica("hung", "v1", other), 200, 600), new], n_nodes=3)
+    assert here.preempt(new) == ("oldPods", False)
+
+
+def test_an_old_pod_that_frees_too_little_is_not_awaited(site):
+    new, old = replica("p", "v2"), stopping(replica("old", "v1", "n1"), 0, 600)
+    old["spec"]["containers"] = pod("l", "old", 1)["spec"]["containers"]
+    here = site([old, stopping(pod("l", "stranger", 7, "n1", priority=100), 0, 600), new])
+    assert here.preempt(new) == ("notSoon", True) and OLD_PODS not in explain(here.daemon).text
+
+
+def test_an_old_pod_that_has_been_deleted_leaves_no_doubt(site):
+    new = replica("p", "v2", age=0)
+    assert site([stopping(replica("old", "v1", "n1"), 200, 600), new]).preempt(new) == ("notSoon", True)
 
 
 @pytest.mark.parametrize("old", [{"revision": "v2"}, {"revision": "v1", "service": "other"}], ids=["sibling", "stranger"])

@@ -32,6 +32,11 @@
 { ROLLOUT(7), LENDING, .nodes={NODE},
   .workloads={{SERVICE(1, 0, 1, 0), .max_wait_s=15}, {PODS(1, 7, 1, 0, 10)}}},
 
+/* While a new pod waits before it reclaims, no borrower starts on the GPU that it needs. */
+{ ROLLOUT(10), LENDING, .nodes={NODE},
+  .workloads={{1, .replicas=1, .amount=2, .controller=DEPLOYMENT, .n_rollouts=1, .rollout_s=60, .max_surge=1, .max_wait_s=15},
+              {PODS(1, 5, 1, 0, 10)}, {PODS(1, 1, 1, 0, 61), .is_spared=1}}},
+
 /* Beside an old pod that hangs, it preempts after two minutes. */
 { ROLLOUT(8), BORROWING, .nodes={NODE},
   .workloads={{SERVICE(1, 200, 0, 1), .grace_s=600, .hangs=1, .max_wait_s=145}, {JOBS(7)}}},
