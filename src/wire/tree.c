@@ -116,8 +116,7 @@ static enum shk_status attach(struct builder *b, struct shk_sv key, json_t *valu
 }
 
 /* Fills the list that was just opened, and closes it. The other items are checked, but not built.
- */
-/* If this were inlined, its scanner would make the frame of tree_build exceed the limit. */
+ * If this were inlined, its scanner would make the frame of tree_build exceed the limit. */
 [[gnu::noinline]] static enum shk_status take_last_match(struct builder *b)
 {
 	static const struct shk_scan_limits limits = {.max_bytes = UINT32_MAX,

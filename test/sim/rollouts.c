@@ -95,7 +95,7 @@ bool scene_make_rollouts(struct scene *scene)
 		make_site(scene);
 	else
 		make_busy(scene);
-	scene->scheduler_lag_ms = PICK(scene, 7, 0, 200, 2000);
+	scene->scheduler_lag_ms = PICK(scene, 7, 0, 200, 1000);
 	return true;
 }
 
