@@ -28,7 +28,7 @@ class Server:
     """Says yes over TLS, and remembers who asked: header and certificate."""
 
     def __init__(self, authority):
-        self.asked = []
+        self.asked, self.paths = [], []
         self.is_asked, self.is_free = threading.Event(), threading.Event()
         self.is_free.set()
         server = self
@@ -38,6 +38,8 @@ class Server:
                 subject = (self.connection.getpeercert() or {}).get("subject", ())
                 names = [value for part in subject for key, value in part if key == "commonName"]
                 server.asked.append((self.headers["Authorization"], *names))
+                server.paths.append(self.path)
+                self.rfile.read(int(self.headers.get("Content-Length", 0)))
                 server.is_asked.set()
                 server.is_free.wait(20)
                 self.send_response(401 if self.headers["Authorization"] == "Bearer revoked" else server.status)
@@ -46,6 +48,8 @@ class Server:
                     self.send_header("Shikiri-Leader", server.leader)
                 self.end_headers()
                 self.wfile.write(b'{"items":[],"title":"no"}')
+
+            do_POST = do_GET
 
             def log_message(self, *_):
                 pass
@@ -102,7 +106,7 @@ class Home:
             "apiVersion": "v1", "kind": "Config", "current-context": "here",
             "clusters": [{"name": "c", "cluster": cluster or {"server": "https://127.0.0.1:1"}}],
             "contexts": [{"name": "here", "context": {"cluster": "c", "user": "me"}},
-                         {"name": "there", "context": {"cluster": "c", "user": "other"}}],
+                         {"name": "there", "context": {"cluster": "c", "user": "other", "namespace": "bio"}}],
             "users": [{"name": "me", "user": user}, {"name": "other", "user": {"token": "another"}}]})
         (self.folder / name).write_text(text)
 
@@ -145,6 +149,23 @@ def test_the_kubeconfig_says_who_and_its_cluster_whom_to_trust(server, home):
     assert home.ctl("--context", "there", server=server.url).status == 0
     assert server.asked == [(f"Bearer {TOKEN}",), ("Bearer another",)]
     assert [line.split()[0] for line in home.kubectl_was_asked()] == ["--context=", "--context=there"]
+
+
+def test_a_dry_run_and_explain_use_the_contexts_namespace(server, home, token, authority):
+    home.kubeconfig(token=TOKEN)
+
+    def asked(*args):
+        server.paths.clear()
+        result = ctl(*args, server=server.url, env=home.env, stdin='{"apiVersion": "v1", "kind": "List", "items": []}')
+        return server.paths[0].partition("/v1/")[2] if server.paths else result.status
+
+    dry_run, explain, there = ["dry-run", "-f", "-"], ["explain", "pod", "p"], ["--context", "there"]
+    assert "namespace=bio" in asked(*dry_run, *there) and "namespace=nlp" in asked(*dry_run, *there, "-n", "nlp")
+    assert "namespace" not in asked(*dry_run)
+    assert [asked(*explain, *there), asked(*explain, *there, "-n", "nlp"), asked(*explain)] == ["pods/bio/p/explanation", "pods/nlp/p/explanation", 64]
+    (home.folder / ".kube/config").write_text((home.folder / ".kube/config").read_text().replace("current-context: here", "current-context: there"))
+    assert "namespace=bio" in asked(*dry_run)
+    assert "namespace" not in asked(*dry_run, "--token-file", token, "--ca", authority.path("ca.crt"))
 
 
 def test_a_context_without_a_kubeconfig_is_nobody(home):
