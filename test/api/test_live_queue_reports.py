@@ -81,6 +81,18 @@ def test_a_dry_run_gives_the_guarantee_to_the_higher_priority(
     assert (predicted, daemon.passes(urgent, ["cards-a"])) == ((["Fits"], ["cards-a"]) if starts else (["Queued"], []))
 
 
+def test_a_higher_priority_is_not_sent_to_borrow_another_model(world: live.World) -> None:
+    world.api.create(shapes.cards("older", 4, shapes.A100))
+    for node, gpus in (("cards-a", 1), ("cards-b", 3), ("cards-c", 8)):
+        world.running(node, node, {GPU: gpus}, ns="nlp", priority=9)
+    world.pod("large", {GPU: 8})
+    daemon = world.start(documents=documents({f"{GPU}/H100": {"guaranteed": 8, "lendable": 4, "ceiling": "unlimited"}}))
+    other = shapes.pod("small", {GPU: 1}, ns="nlp", nodeSelector=ON_A, priority=-1)
+    live.eventually(lambda: codes(plan(daemon, other)) == ["Queued"], "the node is reserved")
+    (row,) = plan(daemon, shapes.pod("urgent", {GPU: 2}, priority=1))["pods"]
+    assert (row["verdict"], row["node"], row["quotaClass"]) == ("Fits", "cards-b", "guaranteed")
+
+
 def test_a_higher_priority_that_would_borrow_leaves_the_guarantee(world: live.World) -> None:
     world.running("running", "cards-a", {GPU: 6}, ns="nlp", priority=9)
     world.pod("large", {GPU: 4}, nodeSelector=ON_A)
