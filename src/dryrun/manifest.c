@@ -189,7 +189,11 @@ static void report_breach(struct admission *admission, const struct shk_pod *pod
 					   : shk_arena_printf(arena, "admission rejects %s", text);
 	else if (!is_exempt(view, pod->namespace_))
 		warn(admission->w, origin->workload,
-		     shk_arena_printf(arena, "in a guarded namespace, admission rejects %s", text));
+		     shk_arena_printf(arena, "%s, admission rejects %s",
+				      !view->doors || shk_doors_policy(view->doors, policy)
+					  ? "in a guarded namespace"
+					  : "by default",
+				      text));
 }
 
 /* shikirid may not have had a call from each scheduler, so the policy's own list decides. A webhook

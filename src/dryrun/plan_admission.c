@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "shikiri/base/units.h"
+#include "shikiri/core/doors.h"
 
 /* Every cluster has the system classes, so a view without any comes from a snapshot that omits
  * the kind. */
@@ -183,4 +184,27 @@ void shk_planner_check_resource_quotas(struct planner *planner)
 		if (shk_map_add(&seen, key, 0))
 			check_resource_quota(planner, quota);
 	}
+}
+
+/* --- ResourceClaims -------------------------------------------------------------------------- */
+
+void shk_planner_check_claim(struct planner *planner, const struct shk_pod *pod,
+			     const struct shk_resource_claim *claim)
+{
+	const struct shk_view *view = planner->start;
+	const struct shk_door *policy = shk_doors_policy(view->doors, SHK_PODS_POLICY);
+	bool extends_default = false;
+	bool has_gpus = false;
+
+	for (size_t i = 0; policy && i < policy->n_schedulers; i++)
+		extends_default |= strcmp(policy->schedulers[i], "default-scheduler") == 0;
+	for (size_t i = 0; i < claim->n_asks; i++)
+		has_gpus |= shk_resource_is_managed(claim->asks[i].resource, view->policy);
+	if (extends_default && has_gpus &&
+	    shk_doors_guard(view->doors, view->tenancy, pod->namespace_))
+		shk_planner_caveat(
+		    planner, SHK_CAVEAT_WARNING
+		    "admission rejects a ResourceClaim for GPUs, because shikiri extends the "
+		    "default "
+		    "scheduler; request an extended resource such as nvidia.com/gpu");
 }

@@ -1,6 +1,8 @@
 /* plan_detail.c - the sentence that says why no node takes a pod of a dry run. */
 #include "plan_priv.h"
 
+#include <math.h>
+
 #include "shikiri/core/explain.h"
 #include "shikiri/core/fit.h"
 #include "shikiri/core/gpu_selector.h"
@@ -32,7 +34,10 @@ static size_t find_closest(const struct planner *planner, const struct shk_quest
 	const struct shk_verdict *furthest = &decision->verdicts[decision->furthest_index];
 	const struct shk_load *requests = &question->claim->pod->load;
 	size_t best = decision->furthest_index;
-	double least = measure_lack(requests, question->candidates[best].node, furthest);
+	double least = shk_node_offers_to(question->candidates[best].node->base, question->claim,
+					  planner->draft.view.policy)
+			   ? measure_lack(requests, question->candidates[best].node, furthest)
+			   : HUGE_VAL;
 
 	for (size_t i = 0; i < decision->n; i++) {
 		const struct shk_verdict *verdict = &decision->verdicts[i];

@@ -8,7 +8,9 @@ import live
 import shapes
 from live import GPU
 from test_dry_run import plan
+from test_dry_run_decisions import replica
 from test_live_doors import BINDINGS, POLICIES, guard, install
+from town import running
 
 Json = dict[str, Any]
 VARIABLE = {"name": "other", "image": "cuda", "env": [{"name": "NVIDIA_VISIBLE_DEVICES", "value": "all"}]}
@@ -70,6 +72,35 @@ def test_each_policy_denies_by_itself(world: live.World, daemon: live.Live, poli
 def test_the_policys_own_list_decides_on_a_scheduler(world: live.World, daemon: live.Live, expression: str) -> None:
     world.api.change(POLICIES, "shikiri-pods", lambda value: value["spec"]["variables"][0].update(expression=expression))
     live.eventually(lambda: plan(daemon, pod(schedulerName="volcano"))["verdict"] == "Fits", "the scheduler is admitted")
+
+
+def test_a_gpu_claim_gets_a_warning_under_the_default_scheduler(world: live.World, daemon: live.Live) -> None:
+    def warns(a_class: str) -> bool:
+        items = [shapes.claim("c", a_class=a_class), pod(0, resourceClaims=[{"name": "c", "resourceClaimName": "c"}])]
+        return "rejects a ResourceClaim" in str(plan(daemon, {"apiVersion": "v1", "kind": "List", "items": items})["caveats"])
+
+    assert not warns(shapes.DRIVER)
+    world.api.change(POLICIES, "shikiri-pods", lambda value: value["spec"]["variables"][0].update(expression="['default-scheduler']"))
+    live.eventually(lambda: warns(shapes.DRIVER), "the claim gets a warning")
+    assert not warns("network")
+
+
+def test_a_policy_that_is_not_installed_rejects_only_by_default(world: live.World, daemon: live.Live) -> None:
+    world.api.remove(POLICIES, "shikiri-visible-devices")
+    live.eventually(lambda: "by default, admission rejects" in str(plan(daemon, pod(initContainers=[VARIABLE]))), "the warning changes")
+
+
+def test_an_invalid_deployment_evicts_nothing(world: live.World, daemon: live.Live) -> None:
+    for name in ("cards-a", "cards-b", "cards-c"):
+        world.api.create(running(f"job-{name}", {GPU: 7 if name == "cards-a" else 8}, name, ns="nlp"))
+    world.api.create(replica(running("web-0", {GPU: 1}, "cards-a", priority=100)))
+    world.seen(daemon)
+    deployment = shapes.deployment("web", 1, {GPU: 1}, "vision-train")
+    deployment["spec"]["template"]["spec"]["priority"] = 100
+    assert "evicts pods" in str(plan(daemon, deployment))
+    deployment["spec"]["template"]["spec"]["initContainers"] = [VARIABLE]
+    report = plan(daemon, deployment)
+    assert report["verdict"] == "Invalid" and "evicts pods" not in str(report)
 
 
 def test_a_pod_that_exists_is_not_created_again(world: live.World, daemon: live.Live) -> None:
