@@ -7,8 +7,12 @@
 
 #include <string.h>
 
+#include "shikiri/base/sort.h"
 #include "shikiri/base/units.h"
 #include "shikiri/core/fit.h"
+#include "shikiri/core/revision.h"
+
+#define MOST_TWIN_WORK INT64_C(4000000) /* These are node checks for Pending pods, in one plan. */
 
 /* --- two pods -------------------------------------------------------------------------------- */
 
@@ -73,8 +77,9 @@ static bool waits_alike(struct planner *planner, const struct shk_claim *new,
 	for (size_t i = 0; i < planner->start->n_nodes; i++) {
 		const struct shk_node *node = planner->start->nodes[i];
 
-		if ((shk_fit_check(new, node, NULL) == SHK_REASON_NODE_NOT_SELECTED) !=
-		    (shk_fit_check(&waiting, node, NULL) == SHK_REASON_NODE_NOT_SELECTED))
+		if (++planner->twin_work > MOST_TWIN_WORK ||
+		    (shk_fit_check(new, node, NULL) == SHK_REASON_NODE_NOT_SELECTED) !=
+			(shk_fit_check(&waiting, node, NULL) == SHK_REASON_NODE_NOT_SELECTED))
 			return false;
 	}
 	return true;
@@ -108,6 +113,27 @@ static bool is_as_before(const struct planner *planner, const struct shk_workloa
 	       (workload->is_custom || has_labels_of(twin, pod));
 }
 
+/* A running pod keeps no affinity or spread rules. So the manifest's count as new if they would
+ * refuse the twin on the workload's most crowded node, which comes last. */
+static bool keeps_rules(struct planner *planner, const struct update *update)
+{
+	size_t before = planner->draft.n_changes;
+	const struct shk_pod *twin;
+	bool is_allowed;
+	uint32_t row;
+	size_t at = update->old.n;
+
+	while (!shk_map_find(&planner->twin_rows, update->old.items[--at]->uid, &row))
+		continue;
+	twin = update->old.items[at];
+	if (!planner->order->pods[row]->rules)
+		return true;
+	shk_planner_vacate(planner, twin);
+	is_allowed = shk_planner_peers_allow(planner, planner->order->pods[row], twin->node_name);
+	shk_draft_undo(&planner->draft, before);
+	return is_allowed;
+}
+
 /* --- one workload ---------------------------------------------------------------------------- */
 
 struct pairing {
@@ -121,6 +147,68 @@ static bool is_taken(const struct planner *planner, const struct shk_pod *old)
 	return shk_map_find(&planner->twin_rows, old->uid, NULL);
 }
 
+static void join(struct pairing *pairing, size_t row, const struct shk_pod *twin)
+{
+	struct planner *planner = pairing->planner;
+
+	planner->twins[row] = twin;
+	(void)shk_map_add(&planner->twin_rows, twin->uid, (uint32_t)row);
+	(void)shk_map_add(&planner->twin_rows, planner->order->pods[row]->uid, (uint32_t)row);
+	pairing->n_lone--;
+}
+
+/* A StatefulSet and most operators name their pods as the dry run does. */
+static void pair_namesakes(struct pairing *pairing)
+{
+	struct planner *planner = pairing->planner;
+	const struct update *update = pairing->update;
+	struct shk_map names;
+	uint32_t at;
+
+	shk_map_init(&names, planner->arena, update->old.n);
+	for (uint32_t i = 0; i < update->old.n; i++)
+		(void)shk_map_add(&names, update->old.items[i]->name, i);
+	for (size_t i = update->first; i < update->end; i++) {
+		const struct shk_claim *new;
+
+		if (!shk_map_find(&names, planner->order->pods[i]->name, &at) ||
+		    is_taken(planner, update->old.items[at]))
+			continue;
+		new = shk_planner_admit(planner, planner->order->pods[i]);
+		if (new->valid && asks_the_same(planner, new, update->old.items[at]))
+			join(pairing, i, update->old.items[at]);
+	}
+}
+
+struct ranked_pod {
+	const struct shk_pod *pod;
+	size_t rank;
+};
+
+static int by_size(const void *a, const void *b)
+{
+	const struct ranked_pod *x = a;
+	const struct ranked_pod *y = b;
+
+	if (x->pod->load.cpu_milli != y->pod->load.cpu_milli)
+		return x->pod->load.cpu_milli < y->pod->load.cpu_milli ? -1 : 1;
+	if (x->pod->load.memory_bytes != y->pod->load.memory_bytes)
+		return x->pod->load.memory_bytes < y->pod->load.memory_bytes ? -1 : 1;
+	return (x->rank > y->rank) - (x->rank < y->rank);
+}
+
+/* The smallest come first, so that a small role does not take a large role's pod. */
+static const struct ranked_pod *rank_by_size(const struct shk_pod_list *pods,
+					     struct shk_arena *arena)
+{
+	struct ranked_pod *all = SHK_NEW_ARRAY(arena, pods->n, struct ranked_pod);
+
+	for (size_t i = 0; i < pods->n; i++)
+		all[i] = (struct ranked_pod){pods->items[i], i};
+	shk_sort(all, pods->n, pods->n, sizeof *all, by_size);
+	return all;
+}
+
 /* Gives twins to at most n further pods. A replica goes on where the one before it has stopped. */
 static void pair(struct pairing *pairing, const struct shk_pod_list *olds, pod_test is_twin,
 		 int64_t n)
@@ -128,6 +216,7 @@ static void pair(struct pairing *pairing, const struct shk_pod_list *olds, pod_t
 	struct planner *planner = pairing->planner;
 	const struct shk_pod *const *pods = planner->order->pods;
 	const struct shk_pod *model = NULL;
+	const struct ranked_pod *ranked = rank_by_size(olds, planner->arena);
 	const struct shk_claim *new = NULL;
 	size_t at = 0;
 
@@ -142,14 +231,11 @@ static void pair(struct pairing *pairing, const struct shk_pod_list *olds, pod_t
 		}
 		while (
 		    new->valid && at < olds->n &&
-		    (is_taken(planner, olds->items[at]) || !is_twin(planner, new, olds->items[at])))
+		    (is_taken(planner, ranked[at].pod) || !is_twin(planner, new, ranked[at].pod)))
 			at++;
 		if (!new->valid || at == olds->n)
 			continue;
-		planner->twins[i] = olds->items[at];
-		(void)shk_map_add(&planner->twin_rows, olds->items[at]->uid, (uint32_t)i);
-		(void)shk_map_add(&planner->twin_rows, pods[i]->uid, (uint32_t)i);
-		pairing->n_lone--;
+		join(pairing, i, ranked[at].pod);
 		n--;
 	}
 }
@@ -164,36 +250,47 @@ static void pair_completed(struct pairing *pairing, const struct shk_workload *w
 	pair(pairing, &update->succeeded, asks_no_more, n_pods - n_needed);
 }
 
-/* An autoscaler adds pods like those of the manifest, and an operator adds helpers without GPUs. */
-static bool is_further_pod(struct planner *planner, const struct update *update,
-			   const struct shk_pod *old)
+static bool is_like_a_new_pod(struct planner *planner, const struct update *update,
+			      const struct shk_pod *old)
 {
 	const struct shk_pod *const *pods = planner->order->pods;
-	const struct shk_pod *model = NULL;
 
-	for (size_t i = update->first; i < update->end && shk_pod_is_managed(old, planner->start);
-	     i++) {
-		if (model && shk_pods_are_replicas(model, pods[i]))
-			continue;
-		model = pods[i];
-		if (asks_the_same(planner, &(struct shk_claim){.pod = model}, old))
+	for (size_t i = update->first; i < update->end; i++) {
+		if ((i == update->first || !shk_pods_are_replicas(pods[i - 1], pods[i])) &&
+		    asks_the_same(planner, &(struct shk_claim){.pod = pods[i]}, old))
 			return true;
 	}
-	return !model;
+	return false;
 }
 
-/* Returns whether all the pods that are no twins stay too. */
-static bool keep_further(struct planner *planner, const struct shk_workload *workload,
-			 const struct update *update, const struct shk_pod_list *olds)
+static bool is_rolling_out(const struct update *update)
 {
+	for (size_t i = 0; i < update->all.n; i++) {
+		if (shk_pod_is_of_other_replica_set(update->all.items[i], update->old.items[0]))
+			return true;
+	}
+	return false;
+}
+
+/* An autoscaler or a rollout adds pods like the manifest's, and an operator adds helpers without
+ * GPUs. A DaemonSet keeps its pod on a node that was tainted later. Returns whether all stay. */
+static bool keep_further(struct planner *planner, const struct shk_workload *workload,
+			 const struct update *update)
+{
+	int64_t n_left = shk_max(workload->most_further,
+				 is_rolling_out(update) ? (int64_t)workload->rollout.n_extra : 0);
 	bool keeps_all = true;
 
-	for (size_t i = 0; i < olds->n; i++) {
-		const struct shk_pod *old = olds->items[i];
+	for (size_t i = 0; i < update->old.n + update->pending.n; i++) {
+		const struct shk_pod *old = i < update->old.n
+						? update->old.items[i]
+						: update->pending.items[i - update->old.n];
 
 		if (is_taken(planner, old))
 			continue;
-		if (workload->rollout.may_autoscale && is_further_pod(planner, update, old))
+		if (strcmp(workload->kind, "DaemonSet") == 0 ||
+		    (workload->is_custom && !shk_pod_is_managed(old, planner->start)) ||
+		    (is_like_a_new_pod(planner, update, old) && n_left-- > 0))
 			(void)shk_map_add(&planner->staying, old->uid, 0);
 		else
 			keeps_all = false;
@@ -231,6 +328,7 @@ void shk_planner_find_twins(struct planner *planner, const struct shk_workload *
 {
 	struct pairing pairing = {planner, update, update->end - update->first};
 
+	pair_namesakes(&pairing);
 	pair(&pairing, &update->old, asks_the_same, INT64_MAX);
 	if (workload->is_job)
 		pair(&pairing, &update->old, asks_no_more, INT64_MAX);
@@ -239,10 +337,10 @@ void shk_planner_find_twins(struct planner *planner, const struct shk_workload *
 	pair(&pairing, &update->pending, waits_alike, INT64_MAX);
 	if (workload->is_job)
 		pair_completed(&pairing, workload);
+	/* A job's missing pods may have completed, and been deleted since. */
 	update->is_unchanged =
-	    keep_further(planner, workload, update, &update->old) && pairing.n_lone == 0;
-	update->is_unchanged =
-	    update->is_unchanged && keep_further(planner, workload, update, &update->pending);
+	    keep_further(planner, workload, update) &&
+	    (workload->is_job || (pairing.n_lone == 0 && keeps_rules(planner, update)));
 	for (size_t i = update->first; i < update->end; i++) {
 		const struct shk_pod *twin = planner->twins[i];
 

@@ -9,6 +9,7 @@ import pytest
 import harness
 import shapes
 from test_cli import CTL, ctl
+from test_dra_devices import running as with_device
 from test_dry_run import plan
 from test_dry_run_decisions import GPU, owned, replica
 from test_dry_run_rollouts import evicting, service
@@ -82,6 +83,30 @@ def test_the_cli_does_not_say_that_it_would_schedule_such_a_pod(make_daemon):
     assert result.status == 0 and "keeps running unless it is recreated" in result.out and "would be scheduled" not in result.out
 
 
+def test_a_completed_pod_that_is_gone_takes_no_room(make_daemon):
+    daemon = make_daemon([shapes.cards("a"), *job_pods("a", gpus=4)], documents())
+    assert rows(plan(daemon, listing(job("old", 2, 4), job("new", 1, 4))))[-1][0] == "Fits"
+
+
+@pytest.mark.parametrize("cpus", [(20, 2), (2, 20)], ids=["large first", "small first"])
+def test_a_small_role_does_not_take_a_large_roles_pod(make_daemon, cpus):
+    def role(cpu):
+        return {"template": {"spec": shapes.pod("p", {GPU: 1, "cpu": cpu})["spec"]}}
+
+    manifest = custom("kubeflow.org/v1", "PyTorchJob", {"pytorchReplicaSpecs": {"Master": role(1), "Worker": role(19)}})
+    pods = [owned(running(f"old-{i}", {GPU: 1, "cpu": cpu}, "a"), "PyTorchJob", "web") for i, cpu in enumerate(cpus)]
+    assert rows(plan(make_daemon([shapes.cards("a"), *pods], documents()), manifest)) == [("Fits", "a", True)] * 2
+
+
+@pytest.mark.parametrize("count, exists", [(1, True), (2, False)])
+def test_a_job_with_a_claim_stays_only_if_that_asks_for_no_more(make_daemon, count, exists):
+    pod, claim = with_device("old-0", "a", "gpu-0")
+    pod["metadata"]["namespace"] = claim["metadata"]["namespace"] = MINE
+    cluster = [shapes.device_class(), shapes.node("a", {}, {}), shapes.resource_slice("a", [*map(shapes.device, range(4))]), owned(pod, "Job", "old"), claim]
+    manifest = job("old", 1, 0, resourceClaims=[{"name": "c", "resourceClaimName": "c"}])
+    assert rows(plan(make_daemon(cluster, documents()), listing(shapes.claim("c", MINE, count=count), manifest))) == [("Fits", "a", exists)]
+
+
 # --- services ---
 
 def replicas(*nodes, resource=GPU):
@@ -96,6 +121,30 @@ def test_a_service_gets_its_own_places_back(make_daemon, n):
     daemon = make_daemon([shapes.cards("a"), shapes.cards("b"), HIGH, *replicas("a", "b", "b")], documents())
     report = plan(daemon, listing(job("new", 1, 8), service(replicas=n)))
     assert [row[:2] for row in rows(report)[:4]] == [("NoFit", ""), ("Fits", "a"), ("Fits", "b"), ("Fits", "b")]
+
+
+def test_each_pod_of_a_stateful_set_keeps_its_node(make_daemon):
+    pods = [owned(running(f"web-{i}", {GPU: 1}, node, priority=100), "StatefulSet", "web", {"app": "web"}) for i, node in enumerate("bba")]
+    report = plan(make_daemon([shapes.cards("a"), shapes.cards("b"), HIGH, *pods], documents()), service(replicas=3) | {"kind": "StatefulSet"})
+    assert [row["node"] for row in report["pods"]] == list("bba")
+
+
+def test_the_extra_pod_of_a_rollout_in_progress_stays(make_daemon):
+    pods = replicas("a", "a", "a")
+    replica(pods[2], revision="bbb")["metadata"]["labels"]["app"] = "web"
+    report = plan(make_daemon([shapes.cards("a"), HIGH, *pods], documents()), listing(service(replicas=2), job("new", 1, 6)))
+    assert rows(report)[-1][0] == "NoFit"
+
+
+@pytest.mark.parametrize("nodes, expected", [("aaaa", "NoFit"), ("aabb", "Fits")])
+def test_a_new_spread_rule_is_a_change_that_others_see(make_daemon, nodes, expected):
+    """The Job needs all that is free on b."""
+    manifest = service()
+    manifest["spec"]["template"]["spec"]["topologySpreadConstraints"] = [
+        {"maxSkew": 1, "topologyKey": "nvidia.com/gpu.count", "whenUnsatisfiable": "DoNotSchedule", "labelSelector": {"matchLabels": {"app": "web"}}}]
+    new = job("new", 1, 5 - nodes.count("b"), nodeSelector={"nvidia.com/gpu.count": "5"})
+    daemon = make_daemon([shapes.cards("a"), shapes.cards("b", 5), HIGH, *replicas(*nodes)], documents())
+    assert rows(plan(daemon, listing(manifest, new)))[-1][0] == expected
 
 
 def test_an_unchanged_service_keeps_its_checks(make_daemon):
@@ -138,6 +187,26 @@ def pods_of(kind, name, labels=None, n=2):
 def test_an_autoscaled_service_keeps_its_further_pods(make_daemon):
     daemon = make_daemon([shapes.cards("a"), HIGH, *pods_of("ReplicaSet", "web-aaa", KSERVE, 5)], documents())
     assert [rows(plan(daemon, listing(inference_service(), job("new", 1, gpus))))[-1][0] for gpus in (3, 4)] == ["Fits", "NoFit"]
+
+
+def test_no_more_pods_stay_than_its_maximum(make_daemon):
+    daemon = make_daemon([shapes.cards("a"), HIGH, *pods_of("ReplicaSet", "web-aaa", KSERVE, 5)], documents())
+    assert [rows(plan(daemon, listing(inference_service({"maxReplicas": 3}), job("new", 1, gpus))))[-1][0] for gpus in (5, 6)] == ["Fits", "NoFit"]
+
+
+@pytest.mark.parametrize("autoscales, expected", [(True, "NoFit"), (False, "Fits")])
+def test_a_ray_cluster_keeps_further_workers_only_if_it_autoscales(make_daemon, autoscales, expected):
+    manifest = custom("ray.io/v1", "RayCluster", ray()["spec"]["rayClusterConfig"] | {"enableInTreeAutoscaling": autoscales})
+    daemon = make_daemon([shapes.cards("a"), HIGH, *pods_of("RayCluster", "web", n=8)], documents())
+    assert rows(plan(daemon, listing(manifest, job("new", 1, 4))))[-1][0] == expected
+
+
+def test_a_daemon_set_keeps_its_pod_on_a_tainted_node(make_daemon):
+    tainted = shapes.cards("b") | {"spec": {"taints": [{"key": "k", "effect": "NoSchedule"}]}}
+    pods = pods_of("DaemonSet", "web")
+    pods[1]["spec"]["nodeName"] = "b"
+    daemon = make_daemon([shapes.cards("a"), tainted, HIGH, *pods], documents())
+    assert rows(plan(daemon, listing(daemon_set(), job("new", 1, 8, tolerations=[{"operator": "Exists"}]))))[-1][0] == "NoFit"
 
 
 def rollout(**strategy):
@@ -216,7 +285,8 @@ def test_an_operators_running_pods_count_once(make_daemon, manifest, old):
 
 
 def test_the_models_variables_are_checked(make_daemon):
-    manifest = inference_service()
+    manifest = inference_service({"labels": {"env": "prod"}})
+    manifest["spec"]["predictor"]["model"] = manifest["spec"]["predictor"].pop("model")  # It comes after the label.
     manifest["spec"]["predictor"]["model"]["env"] = [{"name": "NVIDIA_VISIBLE_DEVICES", "value": "all"}]
     assert "admission rejects a pod with NVIDIA_VISIBLE_DEVICES" in str(plan(make_daemon([shapes.cards("a"), HIGH], documents()), manifest))
 
@@ -260,21 +330,21 @@ def test_the_guides_gate_passes_only_the_changed_files(make_daemon, tmp_path):
     folder = tmp_path / "repository/manifests"
     folder.mkdir(parents=True)
 
-    def run(command):
-        return subprocess.run(["bash", "-c", command], cwd=folder.parent, capture_output=True, check=False,
+    def run(command, where=folder.parent):
+        return subprocess.run(["bash", "-c", command], cwd=where, capture_output=True, check=False,
                               env={"PATH": f"{CTL.parent}:/usr/bin:/bin", "SHIKIRI_SERVER": daemon.admin.url}).returncode
 
     def gate(name, manifest):
         """Commits the file, checks the commit, and merges it."""
         (folder / name).write_text(json.dumps(manifest)) if manifest else (folder / name).unlink()
         assert run("git init -q && git add manifests && git -c user.name=a -c user.email=a@example.com commit -qm a") == 0
-        status = run(script)
+        status = run(script, folder)
         assert run("git update-ref refs/remotes/origin/main HEAD") == 0
         return status == 0
 
     assert not gate("web.yaml", service(replicas=1)), "without origin/main, the gate must not pass"
     assert gate("notes.txt", "no manifest")
     assert gate("a borrower é.yaml", job("borrower", 1, 2))
-    assert not gate("large.yaml", job("large", 1, 4))
+    assert not gate("large.yml", job("large", 1, 4))
     assert not gate("web.yaml", service(replicas=1, requests={GPU: 3}))
-    assert gate("large.yaml", None)
+    assert gate("large.yml", None)
