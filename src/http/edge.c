@@ -120,8 +120,8 @@ static uint16_t bound_port(int fd)
 	if (getsockname(fd, (struct sockaddr *)&address, &len) != 0)
 		return 0;
 	if (address.ss_family == AF_INET6)
-		return ntohs(((const struct sockaddr_in6 *)(const void *)&address)->sin6_port);
-	return ntohs(((const struct sockaddr_in *)(const void *)&address)->sin_port);
+		return ntohs(((const struct sockaddr_in6 *)&address)->sin6_port);
+	return ntohs(((const struct sockaddr_in *)&address)->sin_port);
 }
 
 /* A listening socket and its URL. */

@@ -270,7 +270,7 @@ static bool try_value(struct shrinker *shrinker, int *field, int value)
 static void shrink_fields(struct shrinker *shrinker, void *item, const struct field *fields)
 {
 	for (const struct field *field = fields; field->name; field++) {
-		int *value = (int *)item + field->offset / sizeof(int);
+		int *value = &((int *)item)[field->offset / sizeof(int)];
 
 		if (field->use == NUMBER)
 			(void)try_value(shrinker, value, 0);

@@ -289,7 +289,7 @@ void shk_kube_free(struct shk_kube *kube);
 
 /* Any thread; never blocks. Copies the request. false: too many wait already (then nothing more
  * comes of it). Binds go before evictions, those before touches, touches before events. */
-bool shk_kube_send(struct shk_kube *kube, const struct shk_kube_request *request) SHK_MUST_CHECK;
+bool shk_kube_send(struct shk_kube *kube, const struct shk_kube_request *ask) SHK_MUST_CHECK;
 
 /* How old the news of a kind may get as long as the server is there: watches are renewed often
  * enough. 90 s until told. Any thread. */

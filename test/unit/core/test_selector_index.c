@@ -45,8 +45,10 @@ static void finds_what_trying_each_selector_finds(void **)
 		size_t n = 0;
 
 		for (size_t k = 0; k < N_SELECTORS; k++) {
-			if (shk_selector_matches(&selectors[k], &labels))
-				assert_true(n < hits.n && hits.positions[n++] == (int64_t)k);
+			if (!shk_selector_matches(&selectors[k], &labels))
+				continue;
+			assert_true(n < hits.n && hits.positions[n] == (int64_t)k);
+			n++;
 		}
 		assert_int_equal(hits.n, n);
 	}

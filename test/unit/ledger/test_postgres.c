@@ -267,7 +267,7 @@ static int round_trips(struct fixture *f, FILE **trace)
 	int n = 0;
 
 	PQuntrace(f->ledger->pg->conn);
-	rewind(*trace);
+	assert_int_equal(fseek(*trace, 0, SEEK_SET), 0);
 	while (fgets(line, sizeof line, *trace))
 		n += strstr(line, "\tSync\n") != NULL;
 	assert_int_equal(fclose(*trace), 0);
