@@ -35,7 +35,7 @@ make_identity() { # NAME SUBJECT [ALTERNATIVE-NAMES]: writes NAME.conf
 make_identities() {
 	make_key ca
 	make_key service-accounts
-	openssl req -x509 -key pki/ca.key -subj /CN=lab -days 2 -out pki/ca.crt
+	openssl req -x509 -key pki/ca.key -subj /CN=lab -days 2 -addext keyUsage=critical,keyCertSign -out pki/ca.crt
 	make_identity api /O=system:masters/CN=kube-apiserver "IP:$api,IP:10.96.0.1,DNS:kubernetes.default.svc"
 	make_identity admin /O=system:masters/CN=admin
 	make_identity controllers /CN=system:kube-controller-manager
