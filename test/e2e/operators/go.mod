@@ -2,6 +2,8 @@ module shikiri.dev/e2e/operators
 
 go 1.27
 
+// The operators share one release of client-go. JobSet stays at 0.12, because 0.13 needs client-go
+// 0.37, and LeaderWorkerSet is written for 0.36.
 tool (
 	shikiri.dev/e2e/operators/mpi
 	shikiri.dev/e2e/operators/pytorch
