@@ -121,10 +121,10 @@ static bool keeps_rules(struct planner *planner, const struct update *update)
 	const struct shk_pod *twin;
 	bool is_allowed;
 	uint32_t row;
-	size_t at = update->old.n;
+	size_t at = update->old.n - 1;
 
-	while (!shk_map_find(&planner->twin_rows, update->old.items[--at]->uid, &row))
-		continue;
+	while (!shk_map_find(&planner->twin_rows, update->old.items[at]->uid, &row))
+		at--;
 	twin = update->old.items[at];
 	if (!planner->order->pods[row]->rules)
 		return true;

@@ -138,6 +138,8 @@ static void a_blocked_connect_is_abandoned(void **state)
 	socklen_t size = sizeof address;
 	int silent = socket(AF_INET, SOCK_STREAM, 0);
 
+	if (silent < 0)
+		abort();
 	assert_int_equal(bind(silent, (struct sockaddr *)&address, size), 0);
 	assert_int_equal(listen(silent, 1), 0);
 	assert_int_equal(getsockname(silent, (struct sockaddr *)&address, &size), 0);
@@ -260,6 +262,16 @@ static void write_history(struct fixture *f, int n)
 	fixture_commit(f);
 }
 
+static FILE *start_trace(struct fixture *f)
+{
+	FILE *trace = tmpfile();
+
+	if (!trace)
+		abort();
+	PQtrace(f->ledger->pg->conn, trace);
+	return trace;
+}
+
 /* The Sync messages in libpq's trace since the last call. */
 static int round_trips(struct fixture *f, FILE **trace)
 {
@@ -271,18 +283,17 @@ static int round_trips(struct fixture *f, FILE **trace)
 	while (fgets(line, sizeof line, *trace))
 		n += strstr(line, "\tSync\n") != NULL;
 	assert_int_equal(fclose(*trace), 0);
-	*trace = tmpfile();
-	PQtrace(f->ledger->pg->conn, *trace);
+	*trace = start_trace(f);
 	return n;
 }
 
 static void round_trips_do_not_grow_with_the_batch(void **state)
 {
 	struct fixture *f = *state;
-	FILE *trace = tmpfile();
+	FILE *trace;
 
 	fixture_open(f);
-	PQtrace(f->ledger->pg->conn, trace);
+	trace = start_trace(f);
 	for (int n = 100; n > 0; n /= 100) {
 		write_history(f, n);
 		assert_int_equal(round_trips(f, &trace), 1);
