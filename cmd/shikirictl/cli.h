@@ -58,6 +58,7 @@ enum cli_repeat {
 	CLI_LAST, /* The last one counts, so that a command line overrides a shell alias. */
 };
 
+/* NOLINTNEXTLINE(clang-analyzer-optin.performance.Padding): The tables read best in this order. */
 struct cli_option {
 	const char *name;  /* without the dashes */
 	char letter;       /* 0: none */
