@@ -1,7 +1,11 @@
 """What kube-scheduler asks the preempt verb: victims by counts, CPU and memory, blind to tenants."""
+import time
+
 from model import ROWS, Verdict, World, among
 from nodes import Invalid, native_of
 from preempt import Cost, Place
+
+SETTLES_S = 4
 
 
 def has_room(node, rows: list, pod: dict) -> bool:
@@ -114,10 +118,14 @@ class Preempting:
         whole = pods if self.random.random() < 0.5 else None
         # A list with only a pod that has gone leaves the choice to the daemon. An empty one says that the node has room.
         sent = {name: uids or ["gone"] for name, uids in lists.items()}
-        answer = self.daemon.verb("preempt", request(pod, sent, numbers, whole))
-        got = answer["NodeNameToMetaVictims"]
-        self.check("only nodes that were asked", set(), got.keys() - lists.keys(), pod=pod)
         asked = {name: Place(self.world, pod, name, uids) for name, uids in lists.items()}
+        call = request(pod, sent, numbers, whole)
+        got = self.daemon.verb("preempt", call)["NodeNameToMetaVictims"]
+        # The model has no clock, and the daemon does not preempt at once if a GPU pod has just ended.
+        if not got and any(place.fault(None, False, []) for place in asked.values()):
+            time.sleep(SETTLES_S)
+            got = self.daemon.verb("preempt", call)["NodeNameToMetaVictims"]
+        self.check("only nodes that were asked", set(), got.keys() - lists.keys(), pod=pod)
         borrowers_suffice = any(not got[name]["NumPDBViolations"] and not any(p["UID"] in place.guaranteed for p in got[name]["Pods"])
                                 for name, place in asked.items() if name in got)
         offers = [place.costs({p["UID"] for p in got[name]["Pods"]}) for name, place in asked.items() if name in got]
