@@ -82,16 +82,11 @@ static struct shk_rollout roll_groups(struct shk_rollout all, const json_t *spec
 	return limits.surge >= 1 ? roll(all, limits, replicas) : (struct shk_rollout){0};
 }
 
-static struct shk_rollout copy_whole(struct shk_rollout all)
-{
-	return (struct shk_rollout){all.pods, all.n_pods, all.n_pods, .awaits_all = true};
-}
-
 /* With a traffic router, the stable pods stay while the canary grows to the full size. */
 static struct shk_rollout roll_argo(struct shk_rollout all, const json_t *strategy)
 {
 	if (member_at(strategy, "blueGreen") || member_at(strategy, "canary.trafficRouting"))
-		return copy_whole(all);
+		return shk_rollout_copy_whole(all);
 	return roll_pods(all, member_at(strategy, "canary"));
 }
 
@@ -101,7 +96,7 @@ static struct shk_rollout roll_inference_service(struct shk_rollout all, const j
 	    member_at(object, "metadata.annotations"), "serving.kserve.io/deploymentMode"));
 
 	if (shk_str_equals(mode, "Knative") || shk_str_equals(mode, "Serverless"))
-		return copy_whole(all);
+		return shk_rollout_copy_whole(all);
 	all = roll_deployment(all, member_at(object, "spec.predictor.deploymentStrategy"));
 	all.may_be_knative = !mode;
 	return all;
@@ -135,7 +130,7 @@ static struct shk_rollout roll_kind(const struct expansion *x, struct shk_rollou
 		return roll_groups(all, spec,
 				   member_at(spec, "rolloutStrategy.rollingUpdateConfiguration"));
 	if (strcmp(kind, "RayService") == 0 && !has_text(spec, "upgradeStrategy.type", "None"))
-		return copy_whole(all);
+		return shk_rollout_copy_whole(all);
 	return (struct shk_rollout){0};
 }
 
