@@ -13,6 +13,9 @@ struct shk_pod_list {
 	size_t cap;
 };
 
+void shk_pod_list_add(struct shk_pod_list *list, const struct shk_pod *pod,
+		      struct shk_arena *arena);
+
 struct shk_pod_change {
 	const struct shk_pod *pod;
 	uint32_t node; /* index in the view */

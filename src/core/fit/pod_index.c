@@ -19,6 +19,12 @@ static bool take_out(struct shk_pod_list *list, const struct shk_pod *pod)
 	return false;
 }
 
+void shk_pod_list_add(struct shk_pod_list *list, const struct shk_pod *pod, struct shk_arena *arena)
+{
+	list->items = shk_arena_grow(arena, list->items, list->n, &list->cap, sizeof(void *));
+	list->items[list->n++] = pod;
+}
+
 void shk_pod_index_update(struct shk_pod_index *index, const struct shk_pod *pod, const char *node,
 			  int sign)
 {
@@ -28,13 +34,10 @@ void shk_pod_index_update(struct shk_pod_index *index, const struct shk_pod *pod
 	if (!shk_map_find(index->view->node_index, node, &change.node))
 		return;
 	list = &index->by_node[change.node];
-	if (sign > 0) {
-		list->items =
-		    shk_arena_grow(index->arena, list->items, list->n, &list->cap, sizeof(void *));
-		list->items[list->n++] = pod;
-	} else if (!take_out(list, pod)) {
+	if (sign > 0)
+		shk_pod_list_add(list, pod, index->arena);
+	else if (!take_out(list, pod))
 		return;
-	}
 	append(&index->log, change, index->arena);
 	if (pod->rules && pod->rules->anti_affinity.n > 0)
 		append(&index->anti_affinity_log, change, index->arena);
