@@ -100,6 +100,7 @@ static enum cli_exit run(struct cli *cli)
 	exit = cli_get_list(cli, path, &answer);
 	if (exit != CLI_OK)
 		return exit;
+	cli_warn_if_empty(cli, answer, cli_value(cli, "tenant"));
 	if (cli->format & CLI_STRUCTURED) {
 		cli_print_value(cli, answer);
 		return CLI_OK;

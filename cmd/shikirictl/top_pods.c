@@ -60,9 +60,12 @@ enum cli_exit cli_top_pods(struct cli *cli)
 		path = shk_arena_printf(&cli->arena, "%s?namespace=%s", path,
 					cli_escape(cli, namespace_));
 	exit = cli_get_list(cli, path, &list);
-	if (exit == CLI_OK && cli->format & CLI_STRUCTURED)
+	if (exit != CLI_OK)
+		return exit;
+	cli_warn_if_empty(cli, list, NULL);
+	if (cli->format & CLI_STRUCTURED)
 		cli_print_value(cli, list);
-	else if (exit == CLI_OK)
+	else
 		print(cli, list);
-	return exit;
+	return CLI_OK;
 }

@@ -127,7 +127,11 @@ enum cli_exit cli_get_for_period(struct cli *cli, const char *path,
 
 	const struct cli_call call = {.method = "GET", .path = path, .is_long = true};
 
-	return exit == CLI_OK ? cli_request_value(cli, &call, ret_answer) : exit;
+	if (exit == CLI_OK)
+		exit = cli_request_value(cli, &call, ret_answer);
+	if (exit == CLI_OK)
+		cli_warn_if_empty(cli, *ret_answer, cli_value(cli, "tenant"));
+	return exit;
 }
 
 static bool is_asked_for(const char *by, const char *key)
@@ -223,19 +227,6 @@ static struct cli_column for_terminal(struct cli_column column)
 	return column;
 }
 
-/* Only a warning: a tenant that has been deleted may have usage in another period. */
-static void warn_of_unknown_tenant(struct cli *cli, const char *tenant)
-{
-	const struct cli_call call = {
-	    .method = "GET",
-	    .path = shk_arena_printf(&cli->arena, CLI_API "/tenants/%s", cli_escape(cli, tenant))};
-	struct cli_reply reply = {.status = 0};
-
-	if (cli_exchange(cli, &call, &reply) == CLI_OK && reply.status == 404)
-		cli_say("warning: there is no tenant \"%s\" that you may see", tenant);
-	shk_buf_fini(&reply.body);
-}
-
 static void print(struct cli *cli, const char *by, const struct shk_value *answer)
 {
 	const struct shk_value *items = shk_value_get(answer, "items");
@@ -277,8 +268,6 @@ static enum cli_exit run(struct cli *cli)
 	    cli, with_parameter(cli, path, "tenant", cli_value(cli, "tenant")), &answer);
 	if (exit != CLI_OK)
 		return exit;
-	if (cli_has(cli, "tenant") && shk_value_size(shk_value_get(answer, "items")) == 0)
-		warn_of_unknown_tenant(cli, cli_value(cli, "tenant"));
 	if (cli->format & CLI_STRUCTURED)
 		cli_print_value(cli, answer);
 	else

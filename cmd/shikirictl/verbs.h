@@ -54,6 +54,10 @@ enum cli_exit cli_recommend_sharing(struct cli *cli);
 /* top.c: the table of one tenant's subtenants; NULL: of all. */
 enum cli_exit cli_top_subtenants(struct cli *cli, const char *tenant);
 
+/* empty.c: If the answer has no items, it warns of -n shikiri-system, and of a --node or a tenant
+ * that does not exist. tenant is the one that the request was filtered by, or NULL. */
+void cli_warn_if_empty(struct cli *cli, const struct shk_value *answer, const char *tenant);
+
 /* watch.c: shows it once, or with --watch until something fails. */
 enum cli_exit cli_watch(struct cli *cli, enum cli_exit (*show)(struct cli *cli));
 
