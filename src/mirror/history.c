@@ -139,10 +139,21 @@ static bool completes_after(const struct shk_ended_pod *pod, const struct shk_en
 	       pod->ended_s > other->ended_s;
 }
 
+/* A Job retries a pod only after it has failed, so an older pod's success does not make up for it.
+ */
+static bool completes_beside_failure(const struct shk_ended_pod *pod,
+				     const struct shk_ended_pod *other)
+{
+	return pod->reason == SHK_END_COMPLETED &&
+	       (other->reason == SHK_END_FAILED || other->reason == SHK_END_DEADLINE) &&
+	       shk_ended_pod_birth_s(pod) < other->ended_s;
+}
+
 static struct shk_ended_workload add_pod(const struct shk_ended_workload *before,
 					 const struct shk_ended_pod *pod)
 {
 	struct shk_ended_workload sum = before ? *before : (struct shk_ended_workload){.n_pods = 0};
+	bool keeps_failure = completes_beside_failure(pod, &sum.pod);
 
 	if (!before || pod->bound_s < sum.bound_s) {
 		sum.birth_s = shk_ended_pod_birth_s(pod);
@@ -150,12 +161,14 @@ static struct shk_ended_workload add_pod(const struct shk_ended_workload *before
 		sum.bound_s = pod->bound_s;
 	}
 	if (!before || (pod->bound_s >= sum.wave.ended_s && pod->bound_s > sum.wave.bound_s)) {
-		sum.pod = *pod;
+		if (!keeps_failure)
+			sum.pod = *pod;
 		sum.wave.parts = 0;
 		sum.wave.bound_s = pod->bound_s;
 		sum.wave.ended_s = pod->ended_s;
 	}
-	if (weight_of(pod) > weight_of(&sum.pod) || completes_after(pod, &sum.pod))
+	if (weight_of(pod) > weight_of(&sum.pod) ||
+	    (completes_after(pod, &sum.pod) && !keeps_failure))
 		sum.pod = *pod;
 	/* A job has completed with its last pod, and not with its first. */
 	if (pod->reason == sum.pod.reason && pod->ended_s > sum.pod.ended_s)

@@ -89,6 +89,60 @@ static void a_replacement_may_complete_what_its_victim_began(void **state)
 	assert_string_equal(only_workload(rig)->pod.name, "replacement");
 }
 
+static void only_a_retry_completes_what_has_failed(void **state)
+{
+	static const struct {
+		struct {
+			int64_t created_s;
+			struct shk_period ran;
+			enum shk_end_reason reason;
+		} pods[3];
+		enum shk_end_reason expected;
+	} rows[] = {
+	    /* A sibling runs beside the pod that fails, or has waited for its GPU. */
+	    {{{0, {0, 50}, SHK_END_FAILED}, {1, {1, 60}, SHK_END_COMPLETED}}, SHK_END_FAILED},
+	    {{{0, {0, 50}, SHK_END_FAILED}, {1, {50, 90}, SHK_END_COMPLETED}}, SHK_END_FAILED},
+	    {{{0, {0, 50}, SHK_END_DEADLINE}, {1, {1, 60}, SHK_END_COMPLETED}}, SHK_END_DEADLINE},
+	    /* A retry completes alone, before the sibling, or after it. */
+	    {{{0, {0, 50}, SHK_END_FAILED}, {50, {50, 90}, SHK_END_COMPLETED}}, SHK_END_COMPLETED},
+	    {{{0, {0, 50}, SHK_END_FAILED},
+	      {60, {60, 70}, SHK_END_COMPLETED},
+	      {1, {1, 90}, SHK_END_COMPLETED}},
+	     SHK_END_COMPLETED},
+	    {{{0, {0, 50}, SHK_END_FAILED},
+	      {1, {50, 70}, SHK_END_COMPLETED},
+	      {60, {60, 90}, SHK_END_COMPLETED}},
+	     SHK_END_COMPLETED},
+	    /* The first pod is retried, and then its sibling fails for good. */
+	    {{{0, {0, 50}, SHK_END_FAILED},
+	      {1, {1, 70}, SHK_END_FAILED},
+	      {60, {60, 90}, SHK_END_COMPLETED}},
+	     SHK_END_FAILED},
+	    /* A sibling that has waited is deleted. */
+	    {{{0, {0, 50}, SHK_END_FAILED}, {1, {60, 90}, SHK_END_DELETED}}, SHK_END_DELETED},
+	};
+	struct rig *rig = *state;
+
+	for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+		shk_world_history_clear(&rig->world);
+		for (size_t k = 0; k < 3 && rows[i].pods[k].reason; k++) {
+			const struct shk_ended_pod pod = {
+			    .namespace_ = "v",
+			    .name = "p",
+			    .workload = "Job/train",
+			    .tenant = "vision",
+			    .node = "n1",
+			    .created_s = THEN + rows[i].pods[k].created_s,
+			    .bound_s = THEN + rows[i].pods[k].ran.from_s,
+			    .ended_s = THEN + rows[i].pods[k].ran.to_s,
+			    .reason = rows[i].pods[k].reason};
+
+			shk_world_pod_ended(&rig->world, &pod, pod.ended_s);
+		}
+		assert_int_equal(only_workload(rig)->pod.reason, rows[i].expected);
+	}
+}
+
 static void one_namespace_displaces_only_its_own(void **state)
 {
 	struct rig *rig = *state;
@@ -205,6 +259,8 @@ int main(void)
 	    cmocka_unit_test_setup_teardown(an_eviction_explains_its_wave_only, set_up, tear_down),
 	    cmocka_unit_test_setup_teardown(a_replacement_may_complete_what_its_victim_began,
 					    set_up, tear_down),
+	    cmocka_unit_test_setup_teardown(only_a_retry_completes_what_has_failed, set_up,
+					    tear_down),
 	    cmocka_unit_test_setup_teardown(one_namespace_displaces_only_its_own, set_up,
 					    tear_down),
 	    cmocka_unit_test_setup_teardown(deleted_namespaces_are_forgotten, set_up, tear_down),
