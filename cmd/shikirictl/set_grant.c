@@ -172,6 +172,7 @@ struct earlier {
 	struct raise raise;
 	bool is_own; /* set quota created it. A file's next apply would undo any other change. */
 	bool is_replaced; /* It gets the new expiry. */
+	bool is_counted;  /* Its amounts have been taken from the request's rest. */
 };
 
 struct request {
@@ -184,6 +185,7 @@ struct request {
 	size_t n_earlier;
 	struct raise rest; /* The earlier grants do not give this. */
 	const struct earlier *obstacle;
+	bool is_sum; /* The problem is of the obstacle together with the counted grants. */
 };
 
 /* The time in the name is the first expiry, and a number may have replaced its end. */
@@ -228,6 +230,13 @@ static const char *blocked_by(struct request *request, const struct earlier *ear
 	return problem;
 }
 
+static const char *blocked_by_sum(struct request *request, const struct earlier *earlier,
+				  const char *problem)
+{
+	request->is_sum = true;
+	return blocked_by(request, earlier, problem);
+}
+
 static bool is_within(const struct raise *part, const struct raise *whole)
 {
 	return part->guaranteed <= whole->guaranteed && part->ceiling <= whole->ceiling;
@@ -255,30 +264,34 @@ static const char *count_staying(struct request *request, const struct raise *wa
 	struct raise *rest = &request->rest;
 
 	for (size_t i = 0; i < request->n_earlier; i++) {
-		const struct earlier *one = &request->earlier[i];
+		struct earlier *one = &request->earlier[i];
 
 		if (!stays(one, wanted) || !overlaps(request, &one->raise))
 			continue;
 		if ((request->names_guarantee && one->raise.guaranteed > rest->guaranteed) ||
 		    (request->names_ceiling && one->raise.ceiling > rest->ceiling))
-			return blocked_by(request, one, "already gives more");
+			return blocked_by_sum(request, one, "already gives more");
 		rest->guaranteed = shk_max(rest->guaranteed - one->raise.guaranteed, 0);
 		rest->ceiling = shk_max(rest->ceiling - one->raise.ceiling, 0);
+		one->is_counted = true;
 		*ret_last = one;
 	}
 	return NULL;
 }
 
-static const char *why_not_within(const struct request *request, const struct raise *old)
+static const char *blocked_by_excess(struct request *request, const struct earlier *earlier)
 {
-	bool exceeds_guarantee = old->guaranteed > request->rest.guaranteed;
+	bool exceeds_guarantee = earlier->raise.guaranteed > request->rest.guaranteed;
 
 	if (exceeds_guarantee && request->names_guarantee)
-		return "gives a higher guarantee than you ask for";
-	if (old->ceiling > request->rest.ceiling && request->names_ceiling)
-		return "gives a higher ceiling than you ask for";
-	return exceeds_guarantee ? "also raises the guarantee, which would be extended with it"
-				 : "also raises the ceiling, which would be extended with it";
+		return blocked_by_sum(request, earlier,
+				      "gives a higher guarantee than you ask for");
+	if (earlier->raise.ceiling > request->rest.ceiling && request->names_ceiling)
+		return blocked_by_sum(request, earlier, "gives a higher ceiling than you ask for");
+	return blocked_by(request, earlier,
+			  exceeds_guarantee
+			      ? "also raises the guarantee, which would be extended with it"
+			      : "also raises the ceiling, which would be extended with it");
 }
 
 /* Grants add up, so those that would end sooner are extended, and count too. Running pods may rely
@@ -299,14 +312,30 @@ static const char *count_earlier(struct request *request)
 			return blocked_by(request, one,
 					  "raises this quota too, and is not from set quota");
 		if (!is_within(&one->raise, &request->rest))
-			return blocked_by(request, one, why_not_within(request, &one->raise));
+			return blocked_by_excess(request, one);
 		request->rest.guaranteed -= one->raise.guaranteed;
 		request->rest.ceiling -= one->raise.ceiling;
-		one->is_replaced = true;
+		one->is_replaced = one->is_counted = true;
 	}
 	return !problem && is_given
-		   ? blocked_by(request, staying, "already gives that for at least as long")
+		   ? blocked_by_sum(request, staying, "already gives that for at least as long")
 		   : problem;
+}
+
+/* Returns the subject of the problem's sentence. */
+static const char *name_obstacle(struct cli *cli, const struct request *request)
+{
+	const char *others = "";
+
+	for (size_t i = 0; request->is_sum && i < request->n_earlier; i++) {
+		const struct earlier *one = &request->earlier[i];
+
+		if (one->is_counted && one != request->obstacle)
+			others = shk_arena_printf(&cli->arena, "%s%s %s", others,
+						  *others ? " and" : ", together with", one->name);
+	}
+	return shk_arena_printf(&cli->arena, "%s%s%s", request->obstacle->name, others,
+				*others ? "," : "");
 }
 
 /* If the command names one limit, tries it with the other at its present value. */
@@ -437,7 +466,7 @@ static enum cli_exit raise_quota(struct cli *cli, const char *tenant, const stru
 	problem = count_earlier(&request);
 	if (problem) {
 		cli_say("error: grant %s %s. It expires at %s; change it with \"edit grant %s\"",
-			request.obstacle->name, problem, request.obstacle->until,
+			name_obstacle(cli, &request), problem, request.obstacle->until,
 			request.obstacle->name);
 		suggest_both(cli, request, *raise);
 		return CLI_CONFLICT;

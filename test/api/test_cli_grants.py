@@ -84,6 +84,24 @@ def test_no_grant_is_lowered_or_shortened(make_daemon, first, second):
     assert done.status == 4 and f"edit grant {name}" in done.err and "It expires at 20" in done.err and site.grants() == before
 
 
+@pytest.mark.parametrize("limit, amount, year, said", [
+    ("guaranteed", 40, 2043, "gives a higher guarantee than you ask for"), ("ceiling", 40, 2043, "gives a higher ceiling than you ask for"),
+    ("guaranteed", 40, 2039, "already gives more"), ("guaranteed", 42, 2039, "already gives that for at least as long")])
+def test_a_refusal_for_the_sum_of_grants_names_each(make_daemon, limit, amount, year, said):
+    site = Site(make_daemon)
+    site.follow([f"--{limit} 40 2041", f"--{limit} 42 2040"])
+    to_42, to_40 = site.grants()
+    (done,) = site.follow([f"--{limit} {amount} {year}"])
+    assert done.status == 4 and f"grant {to_40}, together with {to_42}, {said}. It expires at 2041" in done.err, done
+
+
+def test_a_refusal_for_one_grant_names_no_other(make_daemon):
+    site = Site(make_daemon, grant("launch", 2040, guaranteed="1", ceiling="0"), grant("long", 2044, guaranteed="1", ceiling="0"))
+    assert "grant launch raises this quota too" in site.follow(["--guaranteed 8 2042"])[0].err
+    site = Site(make_daemon)
+    assert "together" not in site.follow(["--guaranteed 8 2041", "--guaranteed 8 2040"])[1].err
+
+
 @pytest.mark.parametrize("name", ["launch", "vision-gpuequivalents-for-the-spring-paper"])
 def test_a_grant_from_a_file_is_never_changed(make_daemon, name):
     site = Site(make_daemon, grant(name, 2041, guaranteed="2", ceiling="0"))
