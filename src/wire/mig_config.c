@@ -215,7 +215,7 @@ static enum shk_status read_object_or_file(const struct spot *root, const json_t
 		if (!json_is_string(text) || !strstr(json_string_value(text), "mig-configs"))
 			continue;
 		configs.text = shk_arena_strdup(root->arena, json_string_value(text));
-		status = tree_parse_manifests(shk_sv(configs.text), &list, root->err);
+		status = tree_parse_with_nulls(shk_sv(configs.text), &list, root->err);
 		if (!status)
 			status = read_file(root, json_array_get(list, 0), configs, files);
 		json_decref(list);
@@ -229,7 +229,7 @@ enum shk_status shk_mig_configs_decode(struct shk_sv text, struct shk_arena *are
 	const struct spot root = spot_root(arena, err);
 	size_t n_before = files->n;
 	json_t *list = NULL;
-	enum shk_status status = tree_parse_manifests(text, &list, err);
+	enum shk_status status = tree_parse_with_nulls(text, &list, err);
 
 	for (size_t i = 0; !status && i < json_array_size(list); i++) {
 		const json_t *items = json_object_get(json_array_get(list, i), "items");

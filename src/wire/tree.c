@@ -358,18 +358,29 @@ enum shk_status tree_parse_documents(struct shk_sv text, json_t **ret_list, stru
 	return tree_parse_yaml(text, YAML_STRICT, ret_list, err);
 }
 
-enum shk_status tree_parse_manifests(struct shk_sv text, json_t **ret_list, struct shk_error *err)
+static enum shk_status parse_leniently(struct shk_sv text, enum yaml_dialect dialect,
+				       json_t **ret_list, struct shk_error *err)
 {
 	struct shk_error as_yaml;
 
 	if (!tree_is_json(text))
-		return tree_parse_yaml(text, YAML_KUBECTL, ret_list, err);
+		return tree_parse_yaml(text, dialect, ret_list, err);
 
 	enum shk_status status =
-	    parse_json_stream(text, &tree_manifest_limits, YAML_KUBECTL, ret_list, err);
+	    parse_json_stream(text, &tree_manifest_limits, dialect, ret_list, err);
 
 	/* JSON with duplicate keys or comments is valid YAML. */
-	if (status == SHK_E_INPUT && !tree_parse_yaml(text, YAML_KUBECTL, ret_list, &as_yaml))
+	if (status == SHK_E_INPUT && !tree_parse_yaml(text, dialect, ret_list, &as_yaml))
 		return SHK_OK;
 	return status;
+}
+
+enum shk_status tree_parse_manifests(struct shk_sv text, json_t **ret_list, struct shk_error *err)
+{
+	return parse_leniently(text, YAML_KUBECTL, ret_list, err);
+}
+
+enum shk_status tree_parse_with_nulls(struct shk_sv text, json_t **ret_list, struct shk_error *err)
+{
+	return parse_leniently(text, YAML_WITH_NULLS, ret_list, err);
 }

@@ -35,6 +35,7 @@ enum yaml_dialect {
 	YAML_STRICT,  /* shikiri's own documents */
 	YAML_KUBECTL, /* anchors, merge keys, tags, duplicate keys; aliases share nodes of the tree
 		       */
+	YAML_WITH_NULLS, /* It is YAML_KUBECTL, except that a member whose value is null stays. */
 };
 
 extern const struct shk_scan_limits tree_manifest_limits;
@@ -71,6 +72,10 @@ enum shk_status tree_parse_documents(struct shk_sv text, json_t **ret_list,
 /* The documents of a file as kubectl reads it: a stream of JSON values, or YAML. */
 enum shk_status tree_parse_manifests(struct shk_sv text, json_t **ret_list,
 				     struct shk_error *err) SHK_MUST_CHECK;
+
+/* The same for a file in which an empty value is a mistake to report. */
+enum shk_status tree_parse_with_nulls(struct shk_sv text, json_t **ret_list,
+				      struct shk_error *err) SHK_MUST_CHECK;
 
 /* locate.c. Lines count from 1, documents from 0. */
 

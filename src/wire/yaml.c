@@ -61,6 +61,7 @@ struct reader {
 	yaml_parser_t parser;
 	struct shk_sv text;
 	bool is_strict; /* no anchors, merge keys, tags or duplicate keys */
+	bool keeps_nulls;
 	const struct shk_scan_limits *limits;
 	struct shk_arena keys; /* of the object being read */
 	struct shk_error *err;
@@ -190,7 +191,7 @@ static enum shk_status add_member(struct reader *r, struct frame *frame, json_t 
 	if (frame->is_merge)
 		return merge(r, frame->container, value, line);
 	/* Helm renders an unset value as null, which means that the field is absent. */
-	if (json_is_null(value) && !r->is_strict)
+	if (json_is_null(value) && !r->keeps_nulls)
 		(void)json_object_del(frame->container, key);
 	else if (json_object_set_nocheck(frame->container, key, value) != 0)
 		return tree_no_memory(r->err);
@@ -605,7 +606,10 @@ static enum shk_status parse(struct reader *r)
 enum shk_status tree_parse_yaml(struct shk_sv text, enum yaml_dialect dialect, json_t **ret_list,
 				struct shk_error *err)
 {
-	struct reader r = {.text = text, .is_strict = dialect == YAML_STRICT, .err = err};
+	struct reader r = {.text = text,
+			   .is_strict = dialect == YAML_STRICT,
+			   .keeps_nulls = dialect != YAML_KUBECTL,
+			   .err = err};
 
 	r.limits = r.is_strict ? &shk_scan_document : &tree_manifest_limits;
 	if (text.len > r.limits->max_bytes)

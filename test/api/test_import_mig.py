@@ -54,6 +54,23 @@ def test_an_impossible_or_invalid_layout_is_named(entry, tmp_path):
     assert (result.status, result.out) == (65, "") and "mine" in result.err
 
 
+@pytest.mark.parametrize("is_wrapped", [False, True])
+@pytest.mark.parametrize("count", ["", "~", "null"])
+def test_an_empty_count_is_an_error(tmp_path, count, is_wrapped):
+    text = FILE.read_text().replace('"3g.40gb": 2', f'"3g.40gb": 1\n        1g.10gb: {count}')
+    (tmp_path / "f").write_text(yaml.safe_dump({"kind": "ConfigMap", "data": {"config.yaml": text}}) if is_wrapped else text)
+    result = offline([H100], "import", "mig-config", "-f", tmp_path / "f")
+    assert (result.status, result.out) == (65, "") and "by-index" in result.err and "1g.10gb" in result.err, result
+
+
+def test_an_empty_layout_is_an_error_but_an_empty_optional_field_is_not(tmp_path):
+    (tmp_path / "f").write_text(FILE.read_text() + "  forgotten:\n")
+    result = offline([H100], "import", "mig-config", "-f", tmp_path / "f")
+    assert result.status == 65 and "forgotten" in result.err, result
+    (tmp_path / "f").write_text(FILE.read_text().replace("mig-enabled: false", "mig-enabled: false, mig-devices: ~, device-filter: ~"))
+    assert layouts(offline([H100], "import", "mig-config", "-f", tmp_path / "f")) == layouts(offline([H100], "import", "mig-config", "-f", FILE))
+
+
 def test_only_one_slice_can_have_the_media_engines(tmp_path):
     entry = {"devices": "all", "mig-enabled": True, "mig-devices": {"1g.6gb+me": 1, "2g.12gb+me": 1}}
     (tmp_path / "f").write_text(json.dumps({"version": "v1", "mig-configs": {"media": [entry]}}))
