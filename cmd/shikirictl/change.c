@@ -27,12 +27,25 @@ static const struct cli_option create_options[] = {
     CLI_DRY_RUN,
 };
 
-static void write_tenant(struct cli *cli, const char *name, struct shk_buf *out)
+static const char **namespaces_of(struct cli *cli, size_t *ret_n)
+{
+	size_t n_given;
+	const char **namespaces = cli_values(cli, "namespace", &n_given);
+	size_t n = 0;
+
+	for (size_t i = 0; i < n_given; i++) {
+		if (cli_is_scope(namespaces[i]))
+			namespaces[n++] = namespaces[i];
+	}
+	*ret_n = n;
+	return namespaces;
+}
+
+static void write_tenant(struct cli *cli, const char *name, const char **namespaces, size_t n,
+			 struct shk_buf *out)
 {
 	const char *domain = cli_value(cli, "trust-domain");
 	struct shk_json json;
-	size_t n;
-	const char **namespaces = cli_values(cli, "namespace", &n);
 
 	shk_json_begin(&json, out);
 	shk_json_object(&json, NULL);
@@ -53,14 +66,17 @@ static void write_tenant(struct cli *cli, const char *name, struct shk_buf *out)
 static enum cli_exit run_create(struct cli *cli)
 {
 	const char *name = tenant_of(cli);
+	size_t n;
+	const char **namespaces = namespaces_of(cli, &n);
 	struct shk_buf text = {0};
 	enum cli_exit exit;
 
 	if (!name)
 		return CLI_USAGE;
-	if (!cli_has(cli, "namespace"))
-		return cli_usage("create tenant needs at least one --namespace NS");
-	write_tenant(cli, name, &text);
+	if (n == 0)
+		return cli_usage("create tenant needs at least one --namespace NS%s",
+				 cli_has(cli, "namespace") ? " other than shikiri-system" : "");
+	write_tenant(cli, name, namespaces, n, &text);
 	exit = cli_change(cli, &(struct cli_change){
 				   .method = "POST",
 				   .path = "tenants",

@@ -141,6 +141,18 @@ static void give(struct cli *cli, const struct cli_option *option, const char *v
 	cli->n_given++;
 }
 
+/* Whether parse_letters would accept them. */
+static bool are_letters(const struct cli_verb *verb, const char *letters)
+{
+	for (; *letters != '\0'; letters++) {
+		const struct cli_option *option = find_letter(verb, *letters);
+
+		if (!option || option->value)
+			return option != NULL;
+	}
+	return true;
+}
+
 /* After an empty shell variable, the next flag stands where the value should. Whoever types
  * --dry-run wants no change, even from a command that lacks that flag. */
 static bool is_flag(const struct cli_verb *verb, const char *word)
@@ -148,7 +160,7 @@ static bool is_flag(const struct cli_verb *verb, const char *word)
 	if (!is_option(word))
 		return false;
 	if (word[1] != '-')
-		return word[2] == '\0' && find_letter(verb, word[1]);
+		return are_letters(verb, word + 1);
 	return shk_str_starts(word, "--dry-run") ||
 	       find_long(verb, word + 2, strcspn(word + 2, "="));
 }

@@ -28,6 +28,9 @@ def run(make_daemon):
     ("set budget vision -n vision-serve --cost 1", "set subtenants --help"),
     ("cordon gpu-cards --reason --dry-run", "--reason needs a value"),
     ("suspend tenant nlp --reason -h", "--reason needs a value"),
+    *((f"suspend tenant nlp --reason {flag}", f"--reason needs a value, but {flag} follows it")
+      for flag in ("-nlab", "-n=lab", "-ojson", "-Anlab", "-Ah")),
+    ("-n shikiri-system create tenant new", "needs at least one --namespace NS other than shikiri-system"),
     ("get allocatoins --tenant vision -n nlp", "did you mean allocations?"),
     ("set subtenants vision --by namespace --override a", "--override needs"),
     ("get --tenant vision", "get needs a kind"),
@@ -49,6 +52,7 @@ def test_a_refused_command_changes_nothing(run, line, said):
 
 @pytest.mark.parametrize("line", [
     "suspend tenant nlp --reason=--dry-run", "suspend tenant nlp --reason --why", "suspend tenant nlp --reason a --reason a",
+    "suspend tenant nlp --reason=-nlab", "suspend tenant nlp --reason -hello",
     "suspend tenant nlp -A -n nlp -n shikiri-system -o json -o name"])
 def test_these_are_no_mistakes(run, line):
     result = run(line)
@@ -63,6 +67,11 @@ def test_a_read_says_which_flag_had_no_effect(run, line, idle):
     plain, warned = run(line), run(f"{verb} {idle} {rest}")
     assert (warned.status, warned.out) == (0, plain.out) and "no effect" not in plain.err
     assert warned.err.count(f"{idle.split()[1]} had no effect") == 1, warned
+
+
+def test_a_new_tenant_does_not_get_shikirids_namespace(run):
+    assert run("-n shikiri-system create tenant new -n new -n newer").status == 0
+    assert run("get tenant new -o json").json()["spec"]["namespaces"] == ["new", "newer"]
 
 
 def test_the_help_of_a_form_names_no_flag_of_another():
