@@ -128,6 +128,11 @@ bool shk_pod_is_placed(const struct shk_pod *pod)
 	return pod->node_name && !shk_pod_is_ended(pod);
 }
 
+bool shk_pod_has_devices(const struct shk_pod *pod)
+{
+	return pod->n_needs + pod->n_claims > 0;
+}
+
 int shk_pod_compare_age(const struct shk_pod *a, const struct shk_pod *b)
 {
 	if (a->created_s != b->created_s)

@@ -71,7 +71,7 @@ static void finish_labels(struct expansion *x, const struct label_list *list, co
 static bool has_device_pods(const struct expansion *x)
 {
 	for (size_t i = 0; i < x->n; i++) {
-		if (x->pods[i]->n_needs + x->pods[i]->n_claims > 0)
+		if (shk_pod_has_devices(x->pods[i]))
 			return true;
 	}
 	return false;

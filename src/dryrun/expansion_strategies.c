@@ -142,7 +142,7 @@ struct shk_rollout expansion_rollout(const struct expansion *x, size_t first_pod
 	struct shk_rollout all = {.pods = pods};
 
 	for (size_t i = first_pod; i < x->n; i++) {
-		if (!x->has_devices || x->pods[i]->n_needs + x->pods[i]->n_claims > 0)
+		if (!x->has_devices || shk_pod_has_devices(x->pods[i]))
 			pods[all.n_pods++] = x->pods[i];
 	}
 	if (all.n_pods == 0 || json_is_true(member_at(x->object.value, "spec.paused")))

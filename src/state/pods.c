@@ -211,8 +211,7 @@ static enum shk_status pod_went(struct shk_step *step, const char *uid, const st
 		status = release(step, &row->alloc, last, err);
 	(void)shk_index_remove(&step->live->evictions, uid); /* it seldom was */
 	/* Without this, a pod that ends during a failover would look force-deleted. */
-	if (!step->live->reconciled && last && shk_pod_is_ended(last) &&
-	    (last->n_needs > 0 || last->n_claims > 0))
+	if (!step->live->reconciled && last && shk_pod_is_ended(last) && shk_pod_has_devices(last))
 		shk_live_owe_end(step->live, uid, last->finished_s);
 	/* kube-scheduler may be allocating its claims, and its bind will no longer find the pod. */
 	if (pod && !pod->pod.node_name && !step->state->only_advises &&

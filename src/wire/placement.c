@@ -538,12 +538,12 @@ void placement_read(struct shk_arena *arena, const json_t *value, struct shk_pod
 	const struct shk_placement *placement;
 
 	pod->has_unknown_labels = !read_part(arena, metadata, &pod_labels_shape, &pod->labels);
-	if (pod->n_needs + pod->n_claims > 0)
+	if (shk_pod_has_devices(pod))
 		(void)pod_keys_check(arena, metadata, metadata, &pod->key_warning, 1);
 	pod->is_unready = pod->node_name && is_unready(arena, json_object_get(value, "status"));
 	pod->is_ungating =
 	    pod->has_quota_gate && is_marked_within_quota(arena, json_object_get(value, "status"));
-	if (pod->node_name && pod->n_needs + pod->n_claims == 0)
+	if (pod->node_name && !shk_pod_has_devices(pod))
 		return;
 	if (pod->node_name)
 		pod->disruption = read_disruption(arena, json_object_get(value, "status"), pod);
@@ -551,7 +551,7 @@ void placement_read(struct shk_arena *arena, const json_t *value, struct shk_pod
 	pod->pinning = shk_placement_pinning(placement);
 	pod->placement = placement;
 	pod->asks_to_spread = asks_to_spread(arena, json_object_get(value, "spec"), &pod->labels);
-	if (!pod->node_name && pod->n_needs + pod->n_claims > 0)
+	if (!pod->node_name && shk_pod_has_devices(pod))
 		read_saying(arena, json_object_get(value, "status"), pod);
 	else if (!pod->node_name) /* its group may wait for it */
 		pod->is_unschedulable = is_unschedulable(arena, json_object_get(value, "status"));
