@@ -121,6 +121,13 @@ int64_t shk_named_micro(const struct shk_named_micro *rows, size_t n, const char
 	return otherwise;
 }
 
+int64_t shk_policy_score_price(const struct shk_policy *policy, const char *model)
+{
+	if (policy->n_prices == 0)
+		return shk_named_micro(default_prices, N_DEFAULT_PRICES, model, -1);
+	return shk_named_micro(policy->prices, policy->n_prices, model, -1);
+}
+
 bool shk_policy_has_example_prices(const struct shk_policy *policy)
 {
 	for (size_t i = 0; i < N_DEFAULT_PRICES; i++) {

@@ -17,6 +17,7 @@ static struct shk_weight blank(const struct shk_scale *scale, int64_t replicas)
 	    .factor_micro =
 		shk_named_micro(policy->model_factors, policy->n_model_factors, product, MICRO),
 	    .price_micro = shk_named_micro(policy->prices, policy->n_prices, product, -1),
+	    .score_price_micro = shk_policy_score_price(policy, product),
 	};
 }
 

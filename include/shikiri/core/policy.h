@@ -130,6 +130,9 @@ bool shk_policy_has_class(const struct shk_policy *policy, const char *device_cl
 
 int64_t shk_named_micro(const struct shk_named_micro *rows, size_t n, const char *name,
 			int64_t otherwise);
+/* The price by which the score ranks a GPU model, or -1. A policy without any price ranks by the
+ * built-in examples, so that cheap models still fill first. */
+int64_t shk_policy_score_price(const struct shk_policy *policy, const char *model);
 /* Whether all the built-in example prices are among the policy's. */
 bool shk_policy_has_example_prices(const struct shk_policy *policy);
 /* Whether a pod on that model, which costs rate per GPU-equivalent hour, pays an example price. It

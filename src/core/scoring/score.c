@@ -131,7 +131,7 @@ static int64_t scarcity(const struct site *site)
 /* Of the whole GPU, in thousandths, so that a fraction of it is no bargain. */
 static int64_t price(const struct site *site)
 {
-	int64_t micro = site->pool->weight.price_micro;
+	int64_t micro = site->pool->weight.score_price_micro;
 
 	return (micro >= 0 ? micro : site->scorer->demand.top_price_micro) / 1000;
 }
