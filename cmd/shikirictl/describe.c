@@ -2,6 +2,7 @@
 
 #include "client.h"
 #include "shikiri/base/clock.h"
+#include "shikiri/base/setting_names.h"
 #include "shikiri/base/units.h"
 #include "show.h"
 #include "style.h"
@@ -270,6 +271,19 @@ static void print_budget(struct cli *cli, const struct shk_value *tenant)
 	}
 }
 
+static void print_unpriced(struct cli *cli, const struct shk_value *tenant)
+{
+	const struct shk_value *models = shk_value_path(tenant, "status.unpricedModels");
+
+	if (models)
+		line(cli, "No price",
+		     shk_arena_printf(&cli->arena,
+				      CLI_BAD "%s" CLI_PLAIN
+					      ": the cost omits these GPUs, and new pods cannot "
+					      "use them; set the policy's " SHK_PRICES_SETTING,
+				      cli_show_list(cli, models, ", ")));
+}
+
 static enum cli_exit print_subtenants(struct cli *cli, const char *name,
 				      const struct shk_value *spec)
 {
@@ -327,6 +341,7 @@ static enum cli_exit describe_tenant(struct cli *cli, const char *name)
 	line(cli, "Weight", cli_scalar_at(cli, tenant, "spec.weight"));
 	print_tenant_state(cli, name, tenant);
 	print_budget(cli, tenant);
+	print_unpriced(cli, tenant);
 	exit = print_quota(cli, name);
 	if (exit != CLI_OK)
 		return exit;

@@ -265,17 +265,29 @@ static const char *const subtenant_keys[N(subtenant_columns)] = {
     "#waiting",  "code",  "weight",         "share",
 };
 
+/* JSON and YAML keep the bare number. */
+static const char *show_budget(struct cli *cli, const struct shk_value *item)
+{
+	const struct shk_value *hours = shk_value_path(item, "status.budget.gpuHours.percent");
+	const struct shk_value *cost = shk_value_path(item, "status.budget.cost.percent");
+	const char *percent =
+	    cli_scalar(cli, shk_value_int(hours, -1) > shk_value_int(cost, -1) ? hours : cost);
+
+	if (cost && shk_value_path(item, "status.unpricedModels") &&
+	    !(cli->format & CLI_STRUCTURED))
+		return shk_arena_printf(&cli->arena, "%s (price missing)", percent);
+	return percent;
+}
+
 static void add_subtenant(struct cli *cli, struct cli_table *table, const struct standing *standing)
 {
 	const struct shk_value *item = standing->tenant;
-	const struct shk_value *hours = shk_value_path(item, "status.budget.gpuHours.percent");
-	const struct shk_value *cost = shk_value_path(item, "status.budget.cost.percent");
 	const char *cells[] = {
 	    standing->name,
 	    plights[standing->plight],
 	    cli_scalar_at(cli, item, "status.used.gpuEquivalents"),
 	    cli_scalar_at(cli, item, "spec.quota.gpuEquivalents.ceiling"),
-	    cli_scalar(cli, shk_value_int(hours, -1) > shk_value_int(cost, -1) ? hours : cost),
+	    show_budget(cli, item),
 	    shk_arena_printf(&cli->arena, "%zu", standing->n_waiting),
 	    cli_scalar_at(cli, standing->oldest, "code"),
 	    cli_scalar_at(cli, item, "status.fairShare.weight"),

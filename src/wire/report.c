@@ -10,6 +10,7 @@
 #include "shikiri/core/fair_share.h"
 #include "shikiri/core/guarantee_total.h"
 #include "shikiri/core/gpu_fault.h"
+#include "shikiri/core/limit_check.h"
 #include "shikiri/core/node_fault.h"
 #include "shikiri/core/quota.h"
 #include "shikiri/wire/documents.h"
@@ -505,6 +506,16 @@ static void put_budget(const struct shk_view *view, const struct shk_moment *mom
 	shk_json_object_end(json);
 }
 
+static void put_unpriced(const struct shk_view *view, const struct shk_tenant *tenant,
+			 struct shk_arena *arena, struct shk_json *json)
+{
+	size_t n;
+	const char **models = shk_unpriced_models(view, tenant, arena, &n);
+
+	if (n > 0)
+		put_names(models, n, json, "unpricedModels");
+}
+
 static void put_decimal(double value, struct shk_json *json, const char *key)
 {
 	char text[48];
@@ -582,6 +593,7 @@ static void put_tenant_status(struct shk_quota_totals *totals, const struct shk_
 	shk_json_string(json, "state", state);
 	put_fair_share(shk_fair_share_of(view, tenant->name, totals->moment->now_s), json);
 	put_budget(view, totals->moment, tenant, json);
+	put_unpriced(view, tenant, totals->arena, json);
 	if (facts.is_owned)
 		shk_json_bool(json, "ownedByResource", true);
 	if (facts.is_deleted)
@@ -679,6 +691,7 @@ void shk_report_subtenant(const struct shk_view *view, const struct shk_moment *
 	shk_json_int(json, "allocations", count_allocations(view->books, name));
 	put_fair_share(shk_fair_share_of_subtenant(view, subtenant, moment->now_s), json);
 	put_budget(view, moment, subtenant, json);
+	put_unpriced(view, subtenant, arena, json);
 	shk_json_object_end(json);
 	shk_json_object_end(json);
 }

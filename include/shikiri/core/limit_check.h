@@ -29,6 +29,11 @@ struct shk_limit_check shk_limit_check_tenants(const struct shk_view *view,
 struct shk_limit_check shk_limit_check_all(const struct shk_view *view, int64_t now_s,
 					   struct shk_arena *arena);
 
+/* The sorted GPU models in service that a limit in cost of this tenant or subtenant cannot count,
+ * because they have no price. The array is allocated in arena. */
+const char **shk_unpriced_models(const struct shk_view *view, const struct shk_tenant *tenant,
+				 struct shk_arena *arena, size_t *ret_n);
+
 /* Why all or part of the grant has no effect, or NULL. tenant NULL: it does not exist. */
 const char *shk_grant_warning(const struct shk_grant *grant, const struct shk_tenant *tenant,
 			      struct shk_arena *arena);
