@@ -168,6 +168,23 @@ func TestTheChartStrandsNoWorkload(t *testing.T) {
 	r.deploy("upgrade")
 }
 
+// The label ends the check, so a pod of the default scheduler must be corrected first, unless a policy does that.
+func TestTheChartNamesThePodsThatNoPolicyCorrects(t *testing.T) {
+	r := newHelmRelease(t)
+	r.createWorkload("team", strandables()["default-scheduler"])
+	mine := merged(podWith(limits(gpu.Card, 1), object{"schedulerName": "mine"}), object{"metadata": object{"name": "mine"}})
+	noError(t, r.Admin.Create("/api/v1/namespaces/team/pods", mine, nil))
+	for values, isCorrected := range map[string]bool{
+		"admission.setSchedulerName=true": r.hasMutation(), "admission.setSchedulerName=false": false, "admission.kyverno=true": true,
+	} {
+		printed := r.refusal("install", "--set="+values)
+		expectText(t, printed, "team/mine uses the scheduler mine")
+		if strings.Contains(printed, "team/door uses the scheduler default-scheduler") == isCorrected {
+			t.Errorf("with %s, a policy sets the scheduler: %v, but Helm says: %s", values, isCorrected, printed)
+		}
+	}
+}
+
 // endJob writes the status that the Job controller gives a finished Job.
 func (r *helmRelease) endJob(path, target, end string) {
 	const at = "2020-01-01T00:00:00Z"
