@@ -61,6 +61,8 @@ data:
         narrow: true
       resources:
         cards: []
+      units:
+        pricesPerHour: {}
   tenants.yaml: |
     # GPU pods in namespaces without a tenant stay Pending.
     ---

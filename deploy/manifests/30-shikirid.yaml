@@ -22,7 +22,7 @@ spec:
         app.kubernetes.io/name: shikirid
         app.kubernetes.io/part-of: shikiri
       annotations:
-        checksum/config: 2803983e403ebb633f9b030a9f6621bd51ed27f72678ce7ccc339eaef2ac269f
+        checksum/config: 700ac15436507e86d9f358588ee74203ff5a45a45a0af29ebee2564e594e6c6a
     spec:
       serviceAccountName: shikirid
       terminationGracePeriodSeconds: 20

@@ -57,6 +57,11 @@ apply: [/etc/shikiri/config/tenants.yaml]
 {{- $_ := set $bands (printf "PriorityBand/%s" (fromYaml .).metadata.name) (fromYaml .) -}}
 {{- end -}}
 {{- end -}}
+{{- $policy = deepCopy .Values.policy | mergeOverwrite $policy -}}
+{{- /* Without the field, shikirid bills at its example prices. A default in values.yaml would be lost to null or --reuse-values. */ -}}
+{{- if kindIs "invalid" ($policy.units).pricesPerHour -}}
+{{- $_ := set ($policy.units | default dict) "pricesPerHour" dict | set $policy "units" -}}
+{{- end -}}
 apiVersion: v1
 kind: ConfigMap
 metadata:
@@ -75,7 +80,7 @@ data:
     kind: Policy
     metadata: {name: default}
     spec:
-      {{- mergeOverwrite $policy .Values.policy | toYaml | nindent 6 }}
+      {{- toYaml $policy | nindent 6 }}
   tenants.yaml: |
     # GPU pods in namespaces without a tenant stay Pending.
     {{- range $name, $spec := .Values.tenants }}

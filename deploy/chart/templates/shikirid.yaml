@@ -1,5 +1,6 @@
 {{- include "shikiri.validate" . -}}
 {{- include "shikiri.validateLedger" . -}}
+{{- include "shikiri.checkPrices" . -}}
 {{- $database := .Values.postgresql | default dict -}}
 {{- $elects := include "shikiri.leaderElection" . -}}
 apiVersion: apps/v1

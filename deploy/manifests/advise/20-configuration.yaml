@@ -50,6 +50,8 @@ data:
         maxGrace: 1h
       resources:
         cards: []
+      units:
+        pricesPerHour: {}
   tenants.yaml: |
     # GPU pods in namespaces without a tenant stay Pending.
     ---

@@ -22,7 +22,7 @@ spec:
         app.kubernetes.io/name: shikirid
         app.kubernetes.io/part-of: shikiri
       annotations:
-        checksum/config: 9f5881dbc0673f7bc164598f218ea506d23dff393953f7e35cf4b9af6cca8473
+        checksum/config: 247c6af31207673c2c91ef33e0f02b90ea20b7daa46ceac386f0e0798211153f
     spec:
       serviceAccountName: shikirid
       terminationGracePeriodSeconds: 20
