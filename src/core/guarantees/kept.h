@@ -9,6 +9,7 @@
 
 /* A quota unit in which somebody keeps something. */
 struct shk_kept_scope {
+	const char *unit;
 	struct shk_measure measure;
 	uint32_t shared; /* the amount that its tenants have in common, or SHK_KEPT_NONE */
 	/* A unit that hides replicas has a second scope, of its unshared devices. A guarantee is
@@ -40,6 +41,13 @@ struct shk_kept_amount {
 	const struct shk_limit *own; /* the asker's guarantee; NULL: it is another tenant's */
 	int64_t parts;
 	struct shk_party party; /* for closures; no domain if they exempt it nowhere */
+};
+
+/* One that is not all lendable. */
+struct shk_guarantee {
+	uint32_t scope;
+	uint32_t amount;
+	int64_t unused; /* and not lendable; negative beyond that */
 };
 
 struct shk_kept {
