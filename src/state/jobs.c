@@ -104,7 +104,7 @@ enum shk_status shk_job_usage(struct shk_job *job, struct shk_ledger *ledger, bo
 
 	if (!usage->scan.is_done)
 		return shk_ledger_activity_step(ledger, &usage->scan, USAGE_ROWS, err);
-	if (usage->query.is_waste) {
+	if (usage->query.is_waste && usage->is_counted) {
 		shk_waste_write(usage, &job->command->result.body);
 		*ret_done = true;
 		return SHK_OK;

@@ -126,15 +126,8 @@ static void write_caveats(struct shk_usage *usage)
 	struct shk_json *json = &usage->json;
 	char text[32];
 
-	shk_sort(usage->unpriced, usage->n_unpriced, usage->n_unpriced, sizeof *usage->unpriced,
-		 shk_str_compare);
-	shk_json_array(json, "unpricedModels");
-	for (size_t i = 0; i < usage->n_unpriced; i++)
-		shk_json_string(json, NULL, usage->unpriced[i]);
-	shk_json_array_end(json);
 	shk_json_string(json, "unpricedGpuHours",
 			shk_hours_print(&usage->unpriced_hours, text, sizeof text));
-	shk_json_bool(json, "examplePrices", usage->has_example_prices);
 	shk_json_array(json, "unrecorded");
 	for (int i = 0; i < SHK_USAGE_KEY_COUNT; i++) {
 		if (usage->lacks[i])
@@ -145,10 +138,15 @@ static void write_caveats(struct shk_usage *usage)
 	shk_json_array_end(json);
 }
 
-static void write_gaps(struct shk_usage *usage)
+void shk_usage_write_warnings(struct shk_usage *usage, struct shk_json *json)
 {
-	struct shk_json *json = &usage->json;
-
+	shk_sort(usage->unpriced, usage->n_unpriced, usage->n_unpriced, sizeof *usage->unpriced,
+		 shk_str_compare);
+	shk_json_array(json, "unpricedModels");
+	for (size_t i = 0; i < usage->n_unpriced; i++)
+		shk_json_string(json, NULL, usage->unpriced[i]);
+	shk_json_array_end(json);
+	shk_json_bool(json, "examplePrices", usage->has_example_prices);
 	shk_json_array(json, "gaps");
 	for (size_t i = 0; i < usage->n_gaps; i++) {
 		shk_json_object(json, NULL);
@@ -179,7 +177,7 @@ bool shk_usage_write(struct shk_usage *usage, size_t max, struct shk_buf *out)
 	shk_json_array_end(json);
 	write_row(json, "total", &usage->total, &(struct shk_usage_row){.waits = NULL});
 	write_caveats(usage);
-	write_gaps(usage);
+	shk_usage_write_warnings(usage, json);
 	shk_json_object_end(json);
 	return false;
 }

@@ -12,7 +12,7 @@ void shk_waste_add_running(struct shk_usage *usage, const struct shk_running_pod
 /* Rows with the same key must follow each other. */
 void shk_waste_add(struct shk_waste *waste, const struct shk_activity *row);
 
-/* The body of GET /waste, once the activity scan is done. */
-void shk_waste_write(const struct shk_usage *usage, struct shk_buf *out);
+/* The body of GET /waste, once the usage is counted. */
+void shk_waste_write(struct shk_usage *usage, struct shk_buf *out);
 
 #endif

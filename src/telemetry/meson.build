@@ -1,5 +1,5 @@
 lib_telemetry = static_library('telemetry',
-  'anomalies.c', 'attribution.c', 'exporters.c', 'profiler.c', 'unused_gpus.c', 'samples.c', 'scraper.c',
+  'anomalies.c', 'attribution.c', 'exporters.c', 'kept_out.c', 'profiler.c', 'unused_gpus.c', 'samples.c', 'scraper.c',
   include_directories: inc, dependencies: [base, core, wire, mirror, pending, dep_curl])
 telemetry = declare_dependency(link_with: lib_telemetry, include_directories: inc,
   dependencies: [base, core, wire, mirror, pending, dep_curl])

@@ -14,6 +14,7 @@ enum shk_activity_kind {
 	SHK_ACTIVITY_FRAGMENTED = 3, /* free but unusable, and no tenant's: a reason code */
 	SHK_ACTIVITY_PENDING = 4,    /* requested while enough was free: a reason code */
 	SHK_ACTIVITY_RESERVED = 5,   /* free under the tenant's reservation: "Queued" */
+	SHK_ACTIVITY_KEPT = 6, /* The tenant's guarantee keeps it from a Pending pod: the unit. */
 	SHK_ACTIVITY_KIND_COUNT,
 };
 
