@@ -15,7 +15,7 @@ shikirictl = executable('shikirictl',
   'move.c', 'objects.c', 'offline.c', 'options.c', 'output.c', 'pki.c', 'policy.c', 'probe.c',
   'problem.c', 'program.c', 'release.c', 'replay.c', 'scheduler_config.c', 'scoring.c', 'set.c',
   'set_grant.c', 'set_tenant.c', 'show.c', 'sort.c', 'style.c', 'table.c', 'top.c', 'ui.c', 'url.c', 'usage.c',
-  'ungate.c', 'version.c', 'top_pods.c', 'empty.c', 'waste.c', 'watch.c', 'whoami.c', reasons_c,
+  'ungate.c', 'version.c', 'top_pods.c', 'empty.c', 'report.c', 'waste.c', 'watch.c', 'whoami.c', reasons_c,
   'import_mig.c', 'managed_resources.c', 'preset_bands.c', 'recommend.c', 'recommend_sharing.c', 'resource_quotas.c',
   include_directories: inc, dependencies: [dryrun, kube_client, wire, advice, core, base, dep_curl, dep_gnutls], install: true)
 

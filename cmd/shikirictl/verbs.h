@@ -68,8 +68,5 @@ enum cli_exit cli_complete(struct cli *cli, int argc, char **argv,
 
 /* top_pods.c */
 enum cli_exit cli_top_pods(struct cli *cli);
-/* usage.c: gets path with the period of --from, --to or --month. */
-enum cli_exit cli_get_for_period(struct cli *cli, const char *path,
-				 const struct shk_value **ret_answer);
 
 #endif
