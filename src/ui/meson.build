@@ -22,6 +22,7 @@ page_files = files(
   'parts.js',
   'pod.js',
   'question.js',
+  'report.js',
   'reveal.js',
   'scoring.js',
   'signin.js',

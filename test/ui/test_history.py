@@ -138,9 +138,12 @@ def test_a_bill_says_what_it_lacks(window, university, month, rows):
 @pytest.mark.parametrize("lacks, words", [
     ({}, ""),
     ({"ledgerBegan": "2020-01-02T00:00:00Z"}, "Incomplete period: the ledger began on 2 Jan 2020, 00:00 UTC, and has no earlier usage."),
-    ({"gaps": [{"from": "2020-01-02T00:00:00Z", "to": "2020-01-03T00:00:00Z"}]}, "Not recorded: 2 Jan 2020, 00:00 UTC to 3 Jan 2020, 00:00 UTC."),
+    ({"gaps": [{"from": "2020-01-02T00:00:00Z", "to": "2020-01-03T00:00:00Z"}]},
+     "Not recorded: 2 Jan 2020, 00:00 UTC to 3 Jan 2020, 00:00 UTC. The bill may be too low or too high: deleted pods may lack hours, pods on nodes "
+     "that were down are billed, and tenants and prices may be wrong. To leave that time out, use shikirictl usage --from TIME --to TIME."),
     ({"unpricedModels": ["B200"], "unpricedGpuHours": "80", "unrecorded": ["workload"]},
-     "No price: the cost omits 80 GPU hours of B200. Older records of this period lack: workload.")],
+     "No price: the cost omits 80 GPU hours of B200. Prices are set in the policy (chart value policy.units.pricesPerHour). "
+     "Older records of this period lack: workload.")],
     ids=["nothing", "beginning", "gap", "price"])
 def test_the_file_says_what_the_bill_lacks(window, university, month, lacks, words):
     report = university.admin.get(f"{harness.API}{month[1]}&by=model").json()

@@ -9,6 +9,7 @@ from axe import violations
 from clusters import told
 from fake_exporter import Exporter, rows
 from live import GPU, eventually
+from town import listed
 
 
 @pytest.fixture(scope="module")
@@ -60,7 +61,53 @@ def test_waste_follows_the_exporters(world, window):
 def test_each_waste_item_has_an_action(window, measured):
     page = window(measured, "waste")
     actions = {row[0]: row[-1] for row in sight.table(page, "Waste items")}
-    expect(page.locator(".figure > span:first-child")).to_have_text(["Idle", "Oversized", "Fragmented", "Pending", "Reserved"])
+    expect(page.locator(".figure > span:first-child")).to_have_text(["Idle", "Oversized", "Fragmented", "Pending", "Reserved", "Kept"])
     assert sight.table(page, "Waste by tenant")[0][1] + " GPU hours" == page.locator(".figure b").first.inner_text()
     assert "maxIdle" in actions["Idle"] and "mig-1g.10gb" in actions["Oversized"]
     assert violations(page) == []
+
+
+@pytest.fixture(scope="module")
+def unpriced(tmp_path_factory):
+    """The policy has no prices, and the tenant keeper keeps the free GPUs from a pod."""
+    cluster = [shapes.cards("n"), shapes.pod("lab", {GPU: 1}, nodeName="n"), shapes.pod("waits", {GPU: 1})]
+    tenants = listed(shapes.tenant("vision", ["vision-train"]), shapes.tenant("keeper", ["keeper"], {GPU: {"guaranteed": 8}}))
+    policy = f"apiVersion: shikiri.dev/v1\nkind: Policy\nspec: {{units: {{pricesPerHour: {{}}, modelFactors: {{{shapes.H100}: 1000}}}}}}"
+    daemon = harness.Daemon(tmp_path_factory.mktemp("unpriced"), cluster, tenants, policy, ["--dcgm-interval=100ms"]).start()
+    try:
+        eventually(lambda: told(daemon, "/waste") and told(daemon, "/usage"), "waste and usage")
+        yield daemon
+    finally:
+        daemon.stop()
+
+
+def test_kept_gpus_stand_under_their_keeper(window, unpriced):
+    page = window(unpriced, "waste")
+    (kind, tenant, subject, _, _, action), = sight.table(page, "Waste items")
+    assert (kind, tenant) == ("Kept", "keeper") and subject.startswith(f"{GPU}: free H100") and "raise lendable" in action
+    (tenant, *others, hours), = sight.table(page, "Waste by tenant")
+    assert (tenant, set(others)) == ("keeper", {"–"})
+    expect(page.locator(".figure b").last).to_have_text(f"{hours} GPU hours")
+    assert violations(page) == []
+
+
+def test_without_prices_no_page_shows_a_cost(window, unpriced):
+    page = window(unpriced, "waste")
+    expect(page.get_by_role("main")).to_contain_text(f"No price: the cost omits some GPU hours of {shapes.H100}.")
+    expect(page.get_by_role("main")).not_to_contain_text("at a cost of")
+    assert [row[4] for row in sight.table(page, "Waste items")] == ["–"]
+    page = window(unpriced, "history")
+    expect(page.locator(".figure", has_text="Cost").locator("b")).to_have_text("–")
+    assert {row[3] for row in sight.table(page, "Usage and wait time")} == {"–"}
+
+
+def test_waste_has_the_warnings_of_the_bill_and_says_what_was_measured(window, measured):
+    report = measured.admin.get(f"{harness.API}/waste").json()
+    assert report["examplePrices"] and report["ledgerBegan"]
+    report.update(measuredGpuHours="63", allocatedGpuHours="64492", gaps=[{"from": "2020-01-02T00:00:00Z", "to": "2020-01-03T00:00:00Z"}])
+    page = window(measured, "cards")
+    page.route("**/waste", lambda route: route.fulfill(json=report))
+    page.get_by_role("link", name="Waste", exact=True).click()
+    for text in ("Measured: 63 of 64,492 allocated GPU hours", "Incomplete period:", "Not recorded:", "shikirictl waste --from", "Example prices:"):
+        expect(page.get_by_role("main")).to_contain_text(text)
+    page.unroute("**/waste")
