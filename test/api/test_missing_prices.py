@@ -30,7 +30,7 @@ def test_the_event_the_explanation_and_the_dry_run(town, text):
     assert refusal(here.daemon) == f"QuotaCeiling: {NEEDS} {T4}"
     answer = here.explain("p")
     assert answer["code"] == "QuotaCeiling" and f"has a cost limit, but the policy has no price for {T4}" in answer["headline"]
-    assert not answer["unblockers"]
+    assert not answer["unblockers"] and "policy.units.pricesPerHour" in answer["headline"] + answer["detail"]
     report = plan(here.daemon, shapes.pod("q", {GPU: 1}))
     assert report["verdict"] == "QuotaExceeded" and f"no price for {T4}" in str(report["pods"])
     assert NEEDS in here.daemon.extender.post("/scheduler/v1/bind", shapes.binding(pod, "n1")).json()["Error"]
