@@ -385,7 +385,7 @@ enum cli_exit cli_read_nodes(struct cli *cli, const struct shk_value **ret_nodes
 	if (view) {
 		cli_list_open(&json, &text);
 		for (size_t i = 0; i < view->n_nodes; i++)
-			shk_report_node(view->nodes[i], &json, NULL);
+			shk_report_node(view, view->nodes[i], &json, NULL);
 		exit = cli_list_close(cli, &json, &list);
 	}
 	if (exit == CLI_OK)

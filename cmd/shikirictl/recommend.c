@@ -94,39 +94,6 @@ static double number_at(struct cli *cli, const struct shk_value *value, const ch
 	return strtod(cli_scalar_at(cli, value, path), NULL);
 }
 
-/* Physical GPUs. The count label is missing on cloud nodes, and counts slices under the single
- * strategy. */
-static int64_t count_gpus(struct cli *cli, const struct shk_value *node)
-{
-	const struct shk_value *labels = shk_value_path(node, "metadata.labels");
-	const struct shk_value *pools = shk_value_path(node, "status.pools");
-	const char *product = cli_scalar(cli, shk_value_get(labels, "nvidia.com/gpu.product"));
-	const struct shk_product_row *row =
-	    shk_product_find(shk_value_string_at(node, "status.product"));
-	const char *mig = strstr(product, "-MIG-");
-	long count =
-	    strtol(cli_scalar(cli, shk_value_get(labels, "nvidia.com/gpu.count")), NULL, 10);
-	double sum = 0;
-
-	if (mig) {
-		const struct shk_profile_row *profile =
-		    row ? shk_profile_find(row, mig + strlen("-MIG-")) : NULL;
-
-		count = profile ? count / profile->max_instances : 0;
-	}
-	if (count > 0 && count <= SHK_NODE_DEVICES_MAX)
-		return count;
-	for (size_t i = 0; i < shk_value_size(pools); i++) {
-		const struct shk_value *pool = shk_value_at(pools, i);
-
-		sum += (number_at(cli, pool, "capacity") - number_at(cli, pool, "overlap")) *
-		       number_at(cli, pool, "each.gpuEquivalents");
-	}
-	if (number_at(cli, node, "status.card.gpuEquivalents") > 0)
-		sum /= number_at(cli, node, "status.card.gpuEquivalents");
-	return sum < SHK_NODE_DEVICES_MAX ? (int64_t)(sum + 0.75) : SHK_NODE_DEVICES_MAX;
-}
-
 static bool lends(struct cli *cli, const struct shk_value *quota)
 {
 	const struct shk_value *spec = shk_value_get(quota, "spec");
@@ -217,7 +184,7 @@ static enum cli_exit recommend_preset(struct cli *cli)
 
 	for (size_t i = 0; i < shk_value_size(nodes); i++) {
 		const struct shk_value *node = shk_value_at(nodes, i);
-		int64_t count = count_gpus(cli, node);
+		int64_t count = shk_value_int(shk_value_path(node, "status.gpus"), 0);
 
 		gpus += count;
 		if (shk_product_find(shk_value_string_at(node, "status.product")))

@@ -215,7 +215,7 @@ static void write_node(struct shk_step *step, struct shk_command *command, const
 	struct shk_json json;
 
 	shk_json_begin(&json, &command->result.body);
-	shk_report_node(shk_view_node(view, name), &json, NULL);
+	shk_report_node(view, shk_view_node(view, name), &json, NULL);
 }
 
 enum shk_status shk_node_run(struct shk_step *step, struct shk_command *command, struct shk_error *)

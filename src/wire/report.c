@@ -9,6 +9,7 @@
 #include "shikiri/core/doors.h"
 #include "shikiri/core/fair_share.h"
 #include "shikiri/core/guarantee_total.h"
+#include "shikiri/core/gpu_count.h"
 #include "shikiri/core/gpu_fault.h"
 #include "shikiri/core/limit_check.h"
 #include "shikiri/core/node_fault.h"
@@ -229,7 +230,19 @@ static void put_taints(const struct shk_node_facts *facts, struct shk_json *json
 	shk_json_array_end(json);
 }
 
-static void put_node_status(const struct shk_node *node, struct shk_json *json)
+/* The reported node may lack the labels that its reader may not see, so the view's is counted. */
+static void put_gpus(const struct shk_view *view, const char *name, struct shk_json *json)
+{
+	struct shk_arena scratch = {0};
+
+	shk_json_int(json, "gpus",
+		     shk_node_estimate_gpus(shk_view_node(view, name)->base,
+					    view->tenancy->documents, &scratch));
+	shk_arena_fini(&scratch);
+}
+
+static void put_node_status(const struct shk_view *view, const struct shk_node *node,
+			    struct shk_json *json)
 {
 	const struct shk_node_base *base = node->base;
 	const char *fault = shk_node_fault(base);
@@ -254,6 +267,7 @@ static void put_node_status(const struct shk_node *node, struct shk_json *json)
 		shk_json_string(json, "nodePool", base->node_pool->name);
 	if (base->gpu_faults)
 		put_gpu_faults(base->gpu_faults, json);
+	put_gpus(view, base->facts->name, json);
 	put_weight(&base->card, json, "card");
 	shk_json_array(json, "pools");
 	for (size_t i = 0; i < base->n_pools; i++)
@@ -265,7 +279,8 @@ static void put_node_status(const struct shk_node *node, struct shk_json *json)
 	shk_json_object_end(json);
 }
 
-void shk_report_node(const struct shk_node *node, struct shk_json *json, const char *key)
+void shk_report_node(const struct shk_view *view, const struct shk_node *node,
+		     struct shk_json *json, const char *key)
 {
 	const struct shk_node_facts *facts = node->base->facts;
 
@@ -280,7 +295,7 @@ void shk_report_node(const struct shk_node *node, struct shk_json *json, const c
 	shk_json_object_end(json);
 	shk_json_object(json, "spec");
 	shk_json_object_end(json);
-	put_node_status(node, json);
+	put_node_status(view, node, json);
 	shk_json_object_end(json);
 }
 

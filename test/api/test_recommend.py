@@ -277,3 +277,14 @@ def test_presets_count_physical_gpus(gpus, preset):
     result = offline([A, shapes.single("s"), shapes.time_sliced("t"), shapes.cards("c", gpus - 6)], "recommend", "preset",
                      "--policy", files / "policy.yaml", "--apply", files / "bands.yaml", "-o", "json")
     assert (result.json()["gpus"], result.json()["preset"], result.err) == (gpus, preset, "")
+
+
+@pytest.mark.parametrize("node, gpus", [
+    (shapes.mixed("n", {"2g.20gb": 24}, 8), 8), (shapes.single("n", "2g.20gb", 24), 8), (shapes.time_sliced("n", 3), 3),
+    (shapes.node("n", {N + "gpu": 4}, {}), 4), (shapes.node("n", {}, {}), 0),
+    (shapes.mixed("n", {"1g.10gb": 16, "2g.20gb": 8, "3g.40gb": 8}, 0), 8),  # No label counts these.
+    (shapes.mixed("n", {"3g.40gb": 16}, 0), 8), (shapes.mixed("n", {"2g.20gb": 3}, 0), 1),
+    (shapes.mixed("n", {"9g.99gb": 7}, 2), 2), (shapes.node("n", {N + "gpu": 4}, shapes.gpu_labels(shapes.H100, 2)), 4),
+])
+def test_a_node_states_its_physical_gpus(make_daemon, node, gpus):
+    assert make_daemon([node]).admin.get(API + "/nodes/n").json()["status"]["gpus"] == gpus

@@ -90,3 +90,19 @@ def test_slices_add_up_to_their_gpus(window, tmp_path, gpus, slices, shown):
         page = window(daemon)
         assert sight.figures(page)["Free GPUs"][0] == shown
         page.goto("about:blank")
+
+
+@pytest.mark.parametrize("profile, n, whole, shown", [
+    ("2g.20gb", 24, 0, "7.7 of 8"), ("4g.40gb", 8, 0, "7 of 8"), ("4g.40gb", 4, 4, "7 of 8")])
+def test_a_layout_that_leaves_a_part_unused_loses_no_gpu(window, tmp_path, profile, n, whole, shown):
+    node = shapes.mixed("n", {profile: n}, 8)
+    if whole:
+        node["metadata"]["labels"][GPU + ".replicas"] = "1"
+        node["status"]["capacity"][GPU] = node["status"]["allocatable"][GPU] = str(whole)
+    with harness.Daemon(tmp_path, [node, shapes.pod("one", {f"{shapes.N}mig-{profile}": 1}, nodeName="n")], shapes.DOCUMENTS) as daemon:
+        page = window(daemon)
+        assert sight.figures(page)["Free GPUs"] == [shown, f"{whole or 'none'} of them whole"]
+        page.get_by_role("link", name="Map").click()
+        expect(page.get_by_text(f"{shown} GPUs free")).to_be_visible()
+        assert ctl("recommend", "preset", "-o", "json", server=daemon.admin.url).json()["gpus"] == 8
+        page.goto("about:blank")

@@ -11,8 +11,10 @@
 /* One object of GET /nodes: metadata, spec {}, status with product, strategy, pools (resource,
  * kind, sharing, disguised, capacity, allocatable, used, free, deficit, owner, mixed), fence,
  * contradiction, cpu (allocatableMilli, usedMilli, freeMilli), ready, unschedulable. fence is a
- * reason code or ""; so are owner and contradiction when there is none. */
-void shk_report_node(const struct shk_node *node, struct shk_json *json, const char *key);
+ * reason code or ""; so are owner and contradiction when there is none. The view has a node of that
+ * name. */
+void shk_report_node(const struct shk_view *view, const struct shk_node *node,
+		     struct shk_json *json, const char *key);
 /* Any document as an object: metadata, spec, and a status with nothing in it. */
 void shk_report_document(const struct shk_document *document, struct shk_json *json,
 			 const char *key);

@@ -273,7 +273,7 @@ const char *fixture_describe(const struct shk_edition *edition, struct shk_arena
 	shk_json_array(&json, NULL);
 	shk_json_string(&json, NULL, edition->view.policy->hash);
 	for (size_t i = 0; i < edition->view.n_nodes; i++)
-		shk_report_node(edition->view.nodes[i], &json, NULL);
+		shk_report_node(&edition->view, edition->view.nodes[i], &json, NULL);
 	for (size_t i = 0; i < n; i++) {
 		struct shk_alloc alloc = *allocs[i];
 
