@@ -217,7 +217,7 @@ def test_units_name_their_node_pool(pooled, window):
 
 def test_alike_nodes_fold(window, large):
     page = window(large, "cards?find=gpu-h200-0", size=WALL)
-    more = page.get_by_role("button", name=re.compile(r"^and \d+ identical$"))
+    more = page.get_by_role("button", name=re.compile(r"^and \d+ similar$"))
     alike = [int(text.split()[1]) for text in more.all_inner_texts()]
     shown = page.get_by_role("article").count()
     assert min(alike) >= 2 and shown + sum(alike) == 99
