@@ -19,17 +19,26 @@ const forms = new Map();
  * @param {(typed: Fields) => Fields} complete returns the question, given what the user has typed
  * @param {(fields: Fields) => Promise<unknown>} send
  * @param {() => void} redraw
+ * @param {(fields: Fields) => void} [turn] puts the question into the address
  * @returns the values of the fields, their answer if there is one, and the form's props
  */
-export function inquiry(complete, send, redraw) {
+export function inquiry(complete, send, redraw, turn) {
   const form = forms.get(location.hash) ?? { typed: {} };
   const fields = complete(form.typed);
   forms.set(location.hash, form);
 
+  // The form moves with the address, or the earlier address would show the later question.
+  function publish() {
+    forms.delete(location.hash);
+    turn?.(complete(form.typed));
+    forms.set(location.hash, form);
+    redraw();
+  }
+
   /** @param {{target: HTMLInputElement}} event */
   function oninput({ target }) {
     form.typed[target.name] = target.value;
-    redraw();
+    publish();
   }
 
   /** @param {Event} event */
@@ -39,7 +48,7 @@ export function inquiry(complete, send, redraw) {
     const answer = { question: JSON.stringify(asked), isOld: stamp() };
     event.preventDefault();
     form.answer = answer;
-    redraw();
+    publish();
     try {
       answer.data = await send(asked);
     } catch (error) {

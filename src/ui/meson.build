@@ -25,6 +25,7 @@ page_files = files(
   'report.js',
   'reveal.js',
   'scoring.js',
+  'scroll.js',
   'signin.js',
   'standings.js',
   'store.js',
