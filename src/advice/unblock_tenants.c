@@ -35,6 +35,25 @@ static struct shk_trial try_with(struct search *search, const struct shk_tenant 
 	return search_try_under(search, &documents);
 }
 
+/* shikirid refuses the command if a custom resource owns the tenant. The fix then opens that
+ * resource in an editor, and names the field. */
+static void add_change(struct search *search, const struct shk_tenant *tenant, const char *field,
+		       struct shk_unblocker fix)
+{
+	const struct shk_plight *plight = search->plight;
+
+	if (plight->is_owned(plight->context, tenant->name)) {
+		fix.text =
+		    shk_arena_printf(search->arena,
+				     "%s. A custom resource owns the tenant, so change spec.%s "
+				     "in its manifest, or with kubectl",
+				     fix.text, field);
+		fix.command = shk_arena_printf(search->arena, "kubectl edit tenants.shikiri.dev %s",
+					       tenant->name);
+	}
+	shk_unblockers_add(search->found, try_with(search, tenant), fix);
+}
+
 /* --- a budget that is used up ------------------------------------------------------------------
  */
 
@@ -94,10 +113,13 @@ void search_budgets(struct search *search)
 		return;
 	tenant = *search->plight->decision->identity.tenant;
 	raise = raise_budget(search, &tenant);
-	search_add(
-	    search, try_with(search, &tenant), SHK_HELP_GRANT,
-	    shk_arena_printf(arena, "raise the budget of tenant %s to %s", tenant.name, raise.text),
-	    shk_arena_printf(arena, "shikirictl set budget %s%s", tenant.name, raise.options));
+	add_change(
+	    search, &tenant, "budget",
+	    (struct shk_unblocker){
+		SHK_HELP_GRANT,
+		shk_arena_printf(arena, "raise the budget of tenant %s to %s", tenant.name,
+				 raise.text),
+		shk_arena_printf(arena, "shikirictl set budget %s%s", tenant.name, raise.options)});
 }
 
 /* --- a subtenant's limits --------------------------------------------------------------------- */
@@ -142,12 +164,16 @@ void search_subtenant(struct search *search)
 	tenant = *identity->tenant;
 	tenant.subtenants.overrides = &override;
 	tenant.subtenants.n_overrides = 1;
-	search_add(search, try_with(search, &tenant), SHK_HELP_GRANT,
-		   shk_arena_printf(search->arena, "raise the %s of subtenant %s to %s",
-				    is_budget ? "budget" : "ceiling", identity->subtenant->name,
-				    raise.text),
-		   shk_arena_printf(search->arena, "shikirictl set subtenants %s --override %s%s",
-				    tenant.name, override.limits.name, raise.options));
+	add_change(
+	    search, &tenant,
+	    "subtenants.overrides (an override replaces the whole default quota or budget)",
+	    (struct shk_unblocker){
+		SHK_HELP_GRANT,
+		shk_arena_printf(search->arena, "raise the %s of subtenant %s to %s",
+				 is_budget ? "budget" : "ceiling", identity->subtenant->name,
+				 raise.text),
+		shk_arena_printf(search->arena, "shikirictl set subtenants %s --override %s%s",
+				 tenant.name, override.limits.name, raise.options)});
 }
 
 /* --- whose the namespace is --------------------------------------------------------------------
@@ -193,12 +219,15 @@ static void search_claimants(struct search *search)
 			continue;
 		tenant.namespaces = &namespace_; /* no other one matters here */
 		tenant.n_namespaces = 1;
-		search_add(search, try_with(search, &tenant), SHK_HELP_ADMIN,
-			   shk_arena_printf(search->arena,
-					    "assign namespace %s to tenant %s" MAY_EVICT,
-					    namespace_, tenant.name),
-			   shk_arena_printf(search->arena, "shikirictl move namespace %s --to %s",
-					    namespace_, tenant.name));
+		add_change(
+		    search, &tenant, "namespaces",
+		    (struct shk_unblocker){
+			SHK_HELP_ADMIN,
+			shk_arena_printf(search->arena,
+					 "assign namespace %s to tenant %s" MAY_EVICT, namespace_,
+					 tenant.name),
+			shk_arena_printf(search->arena, "shikirictl move namespace %s --to %s",
+					 namespace_, tenant.name)});
 	}
 }
 
@@ -206,10 +235,14 @@ static void search_suspended(struct search *search)
 {
 	struct shk_tenant tenant = *search->plight->decision->identity.tenant;
 
+	if (search->plight->is_tenant_deleted)
+		return;
 	tenant.suspended = false;
-	search_add(search, try_with(search, &tenant), SHK_HELP_ADMIN,
-		   shk_arena_printf(search->arena, "resume tenant %s", tenant.name),
-		   shk_arena_printf(search->arena, "shikirictl resume tenant %s", tenant.name));
+	add_change(
+	    search, &tenant, "suspended",
+	    (struct shk_unblocker){
+		SHK_HELP_ADMIN, shk_arena_printf(search->arena, "resume tenant %s", tenant.name),
+		shk_arena_printf(search->arena, "shikirictl resume tenant %s", tenant.name)});
 }
 
 void search_tenants(struct search *search)

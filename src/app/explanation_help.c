@@ -35,6 +35,19 @@ static enum shk_known knows(void *context, const struct shk_alloc *alloc)
 	return is_bystander(q, alloc) ? SHK_KNOWN_BYSTANDER : SHK_KNOWN_THERE;
 }
 
+static bool is_owned(void *context, const char *tenant)
+{
+	const struct inquiry *q = context;
+
+	return shk_service_is_tenant_owned(q->edition, tenant);
+}
+
+bool inquiry_is_tenant_deleted(const struct inquiry *q, const struct shk_identity *identity)
+{
+	return identity->reason == SHK_REASON_TENANT_SUSPENDED &&
+	       shk_service_is_tenant_deleted(q->service, identity->tenant_name);
+}
+
 struct shk_plight inquiry_plight(struct inquiry *q)
 {
 	return (struct shk_plight){
@@ -47,7 +60,9 @@ struct shk_plight inquiry_plight(struct inquiry *q)
 	    .n = q->n,
 	    .decision = &q->decision,
 	    .knows = knows,
+	    .is_owned = is_owned,
 	    .context = q,
+	    .is_tenant_deleted = inquiry_is_tenant_deleted(q, &q->decision.identity),
 	    .is_for_administrator = q->reader->sees(q->reader->context, NULL),
 	};
 }
@@ -89,8 +104,10 @@ const struct shk_plight *inquiry_plight_after_turns(struct inquiry *q)
 	shk_decide(plight.view, &q->moment, &question, q->arena, decision);
 	plight.decision = decision;
 	plight.awaited_pod = shk_plight_awaited_pod(&plight, q->arena);
-	if (!q->is_in_list)
+	if (!q->is_in_list) {
 		plight.reclaim = inquiry_reclaim(q)->result;
+		plight.has_jobs_ahead = inquiry_has_jobs_ahead(q);
+	}
 	q->after_turns = plight;
 	return &q->after_turns;
 }
@@ -213,20 +230,17 @@ void inquiry_find_help(struct inquiry *q, struct shk_explanation *out)
 			      q->member->entry->state == SHK_ENTRY_INVALID);
 	/* The simulation of a fix does not know that the quota which it frees is kept. */
 	bool is_outranked = q->member && q->member->entry->is_outranked;
-	const char *caveat = inquiry_advice_caveat(q);
-	size_t n_earlier;
 
 	if (q->edition->view.tenancy->documents->n_mig_pools > 0)
 		inquiry_tell_layout(q, out);
 	inquiry_advise_backfill(q, out);
-	n_earlier = out->unblockers.n;
 	if (is_refused && !lacks_members && !is_outranked &&
 	    !shk_find_unsure_node(&q->edition->view, &q->claim))
 		shk_unblock(plight, q->arena, &out->unblockers);
 	tell_closed_node(q, out);
 	if (!inquiry_is_misfit(q))
 		tell_other_pods(q, is_refused, out);
-	if (caveat && out->unblockers.n > n_earlier)
-		inquiry_note(q, out, caveat);
+	if (out->unblockers.n > 0)
+		out->caveat = inquiry_advice_caveat(q);
 	shk_cooldown_explain(q->edition, q->pod, q->arena, out);
 }

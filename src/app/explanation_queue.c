@@ -410,12 +410,26 @@ void inquiry_advise_backfill(const struct inquiry *q, struct shk_explanation *ou
 				   (struct shk_trial){.has_passed = deadline_s > 0}, fix);
 }
 
+static bool has_pods_ahead(const struct inquiry *q)
+{
+	return q->member && q->member->entry->position > 1 && is_enforced(q) &&
+	       !q->edition->view.policy->queue.is_off;
+}
+
+/* Far back in a long queue, the jobs are not counted. */
+bool inquiry_has_jobs_ahead(const struct inquiry *q)
+{
+	uint32_t n = 0;
+
+	return has_pods_ahead(q) &&
+	       (!shk_jobs_ahead_count(q->jobs_ahead, q->member->entry, &n) || n > 0);
+}
+
+/* A pod that wants other GPUs can take the quota, and the pod's own workload is no job ahead. */
 const char *inquiry_advice_caveat(const struct inquiry *q)
 {
-	if (!q->member)
-		return NULL;
-	if (is_enforced(q) && !q->edition->view.policy->queue.is_off &&
-	    q->member->entry->behind != SHK_BEHIND_NOTHING)
-		return "Freed GPUs go first to the pods that are ahead in the queue";
-	return NULL;
+	return has_pods_ahead(q)
+		   ? "Pods that are ahead in the queue get free GPUs and quota first, "
+		     "so this pod may still wait after any of these changes"
+		   : NULL;
 }

@@ -121,6 +121,8 @@ static void write_explanation(const struct shk_exchange *x,
 	shk_scoring_encode(explanation->scoring, json);
 	write_timeline(explanation, json);
 	write_unblockers(explanation, json);
+	if (explanation->caveat)
+		shk_json_string(json, "caveat", explanation->caveat);
 	shk_json_array(json, "elsewhere");
 	for (size_t i = 0; i < explanation->n_elsewhere; i++)
 		shk_json_string(json, NULL, explanation->elsewhere[i]);

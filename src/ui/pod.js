@@ -14,10 +14,11 @@ const unblocker = (help, i) =>
   h("li", { key: `${i} ${help.text}` }, h("p", {}, sentence(help.text)),
     help.command && command(help.command));
 
-const helpful = (unblockers, isSimulated) =>
+const helpful = ({ unblockers, caveat, simulated }) =>
   unblockers.length > 0 && h("section", {}, h("h2", {}, "What would help"),
-    h("p", { class: "quiet" }, "In simulation, each of these changes alone lets the pod pass."),
-    Boolean(isSimulated) && unblockers.some((help) => help.command?.includes("kubectl ")) && h("p", {},
+    h("p", { class: "quiet" }, "Each change was checked alone, by simulation."),
+    caveat && h("p", {}, h("strong", {}, `${caveat}.`)),
+    Boolean(simulated) && unblockers.some((help) => help.command?.includes("kubectl ")) && h("p", {},
       h("strong", {}, "This cluster is simulated, but kubectl commands would act on your real cluster.")),
     h("ol", { class: "unblockers" }, unblockers.map(unblocker)));
 
@@ -64,7 +65,7 @@ const queued = (pod) =>
     queueNotes(pod));
 
 function show(explanation, allocations, [namespace, name]) {
-  const { headline, detail, since: from, nodes, timeline: events, unblockers, elsewhere: others,
+  const { headline, detail, since: from, nodes, timeline: events, elsewhere: others,
     scoring: scores } = explanation;
   // A force-deleted pod may still hold its GPUs while a new pod has its name.
   const isForceDeleted = explanation.code === "Ended" && Boolean(explanation.terminating);
@@ -76,7 +77,7 @@ function show(explanation, allocations, [namespace, name]) {
       h("p", { class: "quiet" }, `Pending for ${since(from)}.`),
     alloc && placed(alloc),
     queued(explanation),
-    helpful(unblockers, explanation.simulated),
+    helpful(explanation),
     scoring(scores),
     h("div", { class: "columns" }, spread(nodes), h("div", {}, timeline(events), elsewhere(others))),
     command(`shikirictl explain pod ${namespace}/${name}`),

@@ -4,6 +4,7 @@ from playwright.sync_api import expect
 
 import sight
 from clusters import told
+from test_explain_queue import start_with_a_queue
 
 
 def test_a_pod_that_waits(window, example):
@@ -37,6 +38,14 @@ def test_only_a_simulation_cautions_against_kubectl(world, window, example):
     expect(page.get_by_text("Live", exact=True)).to_be_visible()
     expect(page.get_by_text("kubectl -n")).to_be_visible()
     expect(page.get_by_text(caution)).to_have_count(0)
+
+
+def test_nothing_is_promised_to_a_pod_behind_others(world, window):
+    daemon = start_with_a_queue(world, "Never")
+    page = window(daemon, "pod/vision-train/second")
+    expect(page.get_by_text("wait until vision-train/")).to_be_visible()
+    expect(page.get_by_text("lets the pod pass")).to_have_count(0)
+    expect(page.get_by_text("this pod may still wait")).to_be_visible()
 
 
 def test_a_placed_pod(window, example):

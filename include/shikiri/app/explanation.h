@@ -50,6 +50,7 @@ struct shk_explanation {
 	const struct shk_verdict_then *timeline; /* the oldest first */
 	size_t n_timeline;
 	struct shk_unblockers unblockers; /* the least effort first */
+	const char *caveat;               /* It says what they cannot promise, or is NULL. */
 	const char *const *elsewhere;     /* what others say of it, or would */
 	size_t n_elsewhere;
 	const struct shk_scoring *scoring; /* now, or of a bound pod's last filter; may be NULL */
