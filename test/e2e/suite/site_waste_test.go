@@ -44,10 +44,10 @@ func (s *referenceSite) nameWhoKeepsGPUsIdle() {
 	s.curl("PATCH", "/tenants/team-a/quota?reason=lend", `{"spec": {"nvidia.com/gpu/H100": {"lendable": 8}}}`)
 	s.awaitPods("team-b", "second", "Running", 1)
 
-	// A pod that no scheduler takes shows that shikirid has looked again.
+	// A pod that waits at team-b's ceiling shows that shikirid has looked again.
 	later := time.Now().UTC().Add(2 * time.Second).Format(time.RFC3339)
-	s.submit("inference", "embeddings", bed.SchedulerName, "absent-scheduler")
-	bed.Await(s.T, "a later survey", bed.Patience, func() bool { return s.wastedSince(later)["pending inference"] > 0 })
+	s.submit("team-b", "embeddings")
+	bed.Await(s.T, "a later survey", bed.Patience, func() bool { return s.wastedSince(later)["pending team-b"] > 0 })
 	if hours, isFound := s.wastedSince(later)["kept team-a"]; isFound {
 		s.T.Errorf("team-a has kept %g GPU hours since it lent its GPUs", hours)
 	}
