@@ -60,7 +60,7 @@ func (r *helmRelease) awaitCost() (end time.Time, bill string) {
 	bed.Await(r.t, "the bill has a cost", bed.Patience, func() bool {
 		end = time.Now().Add(-2 * time.Second)
 		bill = r.billUntil(end)
-		return regexp.MustCompile(`"cost": "0\.0*[1-9]`).MatchString(bill)
+		return regexp.MustCompile(`"cost": "[0.]*[1-9]`).MatchString(bill)
 	})
 	return end, bill
 }
