@@ -1,7 +1,7 @@
 /* explanation_pool.c - why a shared pool with free replicas is closed. */
 #include "explanation_priv.h"
 
-#include "shikiri/core/quota.h"
+#include "shikiri/core/keepers.h"
 
 static bool is_kept_pool(const struct inquiry *q, size_t at)
 {
@@ -30,39 +30,18 @@ static bool has_whole_gpus(const struct shk_view *view)
 }
 
 /* A unit that names a model or a node pool may be meant for the replicas. */
-static struct shk_tenant lend_general_units(const struct inquiry *q,
-					    const struct shk_tenant *tenant)
+static bool is_general(const char *unit)
 {
-	struct shk_quota_entry *quota =
-	    SHK_NEW_ARRAY(q->arena, tenant->n_quota, struct shk_quota_entry);
-	struct shk_tenant copy = *tenant;
-
-	for (size_t i = 0; i < tenant->n_quota; i++) {
-		quota[i] = tenant->quota[i];
-		if (shk_measure_read(quota[i].unit).unit < SHK_UNIT_COUNT &&
-		    !shk_unit_is_narrowed(quota[i].unit))
-			quota[i].lendable = shk_quota_guaranteed(
-			    q->edition->view.tenancy, tenant, &tenant->quota[i], q->moment.now_s);
-	}
-	copy.quota = quota;
-	return copy;
+	return shk_measure_read(unit).unit < SHK_UNIT_COUNT && !shk_unit_is_narrowed(unit);
 }
 
 static bool fits_if_lent(const struct inquiry *q, const struct shk_candidate *candidate)
 {
 	const struct shk_question question = {.claim = &q->claim, .candidates = candidate, .n = 1};
-	struct shk_view view = q->edition->view;
-	struct shk_tenancy tenancy = *view.tenancy;
-	struct shk_documents documents = *tenancy.documents;
-	struct shk_tenant *tenants =
-	    SHK_NEW_ARRAY(q->arena, documents.n_tenants, struct shk_tenant);
+	const struct shk_view view =
+	    shk_view_lend(&q->edition->view, q->moment.now_s, is_general, q->arena);
 	struct shk_decision decision;
 
-	for (size_t i = 0; i < documents.n_tenants; i++)
-		tenants[i] = lend_general_units(q, &documents.tenants[i]);
-	documents.tenants = tenants;
-	tenancy.documents = &documents;
-	view.tenancy = &tenancy;
 	shk_decide(&view, &q->moment, &question, q->arena, &decision);
 	return decision.n_feasible > 0;
 }
