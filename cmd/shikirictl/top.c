@@ -317,6 +317,7 @@ enum cli_exit cli_top_subtenants(struct cli *cli, const char *tenant)
 		exit = stand(cli, &all, query, true);
 	if (exit != CLI_OK)
 		return exit;
+	cli_warn_if_empty(cli, list, tenant);
 	for (size_t i = 0; i < all.index.n; i++)
 		add_subtenant(cli, &table, &all.items[i]);
 	return print(cli, &table, subtenant_keys);

@@ -85,3 +85,9 @@ def test_only_an_empty_list_and_a_404_prove_it(items: list[dict[str, str]], stat
     finally:
         stub.close()
     assert (result.status, result.json(), bool(result.err)) == (0, {"items": items}, is_named), result
+
+
+@pytest.mark.parametrize("output", FORMATS)
+def test_an_unknown_tenant_of_subtenants_is_named(run: Run, output: str) -> None:
+    wrong, right = (run(f"top subtenants {name} -o {output}") for name in ("gpu", "nlp"))
+    assert wrong.err.count('there is no tenant "gpu"') == 1 and "there is no" not in right.err, (wrong, right)
