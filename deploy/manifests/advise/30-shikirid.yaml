@@ -54,7 +54,7 @@ spec:
         operator: Exists
       containers:
       - name: shikirid
-        image: shikiri:0.4.0
+        image: shikiri:0.5.0
         imagePullPolicy: IfNotPresent
         command: [shikirid, --config, /etc/shikiri/config/config.yaml]
         ports:
