@@ -99,10 +99,11 @@ struct shk_keepers shk_keepers_find(const struct shk_limits *limits,
 				    struct shk_arena *arena)
 {
 	const struct shk_weight weight = shk_pool_unit_weight(pool);
-	struct shk_alloc device = {.model = base->product,
-				   .variant = base->variant,
-				   .node_pool = shk_node_pool_name(base),
-				   .resources = {&(struct shk_amount){.resource = pool->resource, .count = 1}, 1}};
+	struct shk_alloc device = {
+	    .model = base->product,
+	    .variant = base->variant,
+	    .node_pool = shk_node_pool_name(base),
+	    .resources = {&(struct shk_amount){.resource = pool->resource, .count = 1}, 1}};
 	size_t n_tenants = limits->view->tenancy->documents->n_tenants;
 	struct shk_keepers keepers = {0};
 	double sum = 0;
