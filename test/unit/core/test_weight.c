@@ -198,10 +198,10 @@ static void seven_sevenths_and_their_like_make_exactly_one(void **)
 		struct shk_weight weight;
 		int64_t count;
 	} cases[] = {
-	    {{true, 1, 7, 1, 10, 1, 1000000, -1}, 7},
-	    {{true, 1, 8, 1, 10, 1, 1000000, -1}, 8},
-	    {{true, 1, 1, 7, 80, 24, 1000000, -1}, 24},
-	    {{true, 1, 1, 7, 80, 3, 1000000, -1}, 3},
+	    {{true, 1, 7, 1, 10, 1, 1000000, -1, -1}, 7},
+	    {{true, 1, 8, 1, 10, 1, 1000000, -1, -1}, 8},
+	    {{true, 1, 1, 7, 80, 24, 1000000, -1, -1}, 24},
+	    {{true, 1, 1, 7, 80, 3, 1000000, -1, -1}, 3},
 	};
 
 	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
@@ -214,7 +214,7 @@ static void seven_sevenths_and_their_like_make_exactly_one(void **)
 
 static void every_unit_is_charged(void **)
 {
-	const struct shk_weight weight = {true, 4, 8, 3, 40, 2, 1500000, 4000000};
+	const struct shk_weight weight = {true, 4, 8, 3, 40, 2, 1500000, 4000000, -1};
 	struct shk_charge charge;
 
 	assert_true(shk_charge_weight(&weight, 2, &charge));
@@ -228,7 +228,7 @@ static void every_unit_is_charged(void **)
 
 static void what_cannot_be_weighed_is_not_known(void **)
 {
-	const struct shk_weight weight = {true, 1, 1, 7, 0, 1, 1000000, -1};
+	const struct shk_weight weight = {true, 1, 1, 7, 0, 1, 1000000, -1, -1};
 	const struct shk_weight blank = {.known = false};
 	struct shk_charge charge;
 
@@ -242,7 +242,8 @@ static void what_cannot_be_weighed_is_not_known(void **)
 
 static void a_charge_that_does_not_fit_is_said(void **)
 {
-	const struct shk_weight dear = {true, 1, 1, 7, 80, 1, 1000000, INT64_C(100000000000000)};
+	const struct shk_weight dear = {true, 1, 1, 7, 80, 1, 1000000, INT64_C(100000000000000),
+					-1};
 	struct shk_charge charge;
 
 	assert_true(shk_charge_weight(&dear, 16, &charge));
