@@ -121,13 +121,8 @@ static void write_item(struct shk_usage *usage, const struct shk_usage_row *row)
 	write_row(&usage->json, NULL, row, &usage->running);
 }
 
-static void write_caveats(struct shk_usage *usage)
+static void write_unrecorded(const struct shk_usage *usage, struct shk_json *json)
 {
-	struct shk_json *json = &usage->json;
-	char text[32];
-
-	shk_json_string(json, "unpricedGpuHours",
-			shk_hours_print(&usage->unpriced_hours, text, sizeof text));
 	shk_json_array(json, "unrecorded");
 	for (int i = 0; i < SHK_USAGE_KEY_COUNT; i++) {
 		if (usage->lacks[i])
@@ -140,13 +135,21 @@ static void write_caveats(struct shk_usage *usage)
 
 void shk_usage_write_warnings(struct shk_usage *usage, struct shk_json *json)
 {
+	char text[32];
+
 	shk_sort(usage->unpriced, usage->n_unpriced, usage->n_unpriced, sizeof *usage->unpriced,
 		 shk_str_compare);
 	shk_json_array(json, "unpricedModels");
 	for (size_t i = 0; i < usage->n_unpriced; i++)
 		shk_json_string(json, NULL, usage->unpriced[i]);
 	shk_json_array_end(json);
+	/* The waste report has no columns of the bill, and its hours overlap. */
+	if (!usage->query.is_waste)
+		shk_json_string(json, "unpricedGpuHours",
+				shk_hours_print(&usage->unpriced_hours, text, sizeof text));
 	shk_json_bool(json, "examplePrices", usage->has_example_prices);
+	if (!usage->query.is_waste)
+		write_unrecorded(usage, json);
 	shk_json_array(json, "gaps");
 	for (size_t i = 0; i < usage->n_gaps; i++) {
 		shk_json_object(json, NULL);
@@ -176,7 +179,6 @@ bool shk_usage_write(struct shk_usage *usage, size_t max, struct shk_buf *out)
 		return true;
 	shk_json_array_end(json);
 	write_row(json, "total", &usage->total, &(struct shk_usage_row){.waits = NULL});
-	write_caveats(usage);
 	shk_usage_write_warnings(usage, json);
 	shk_json_object_end(json);
 	return false;
