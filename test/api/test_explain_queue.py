@@ -8,6 +8,7 @@ from harness import API
 from live import GPU, eventually
 from test_cli import ctl
 from test_guarantees import policy
+from town import listed
 
 TENANT = json.dumps(shapes.tenant("vision", ["vision-train"], {}))
 CAVEAT = "so this pod may still wait after any of these changes"
@@ -54,3 +55,18 @@ def test_no_pod_is_stopped_for_gpus_that_another_job_would_get(world, restart, p
 def test_a_queue_that_is_off_breaks_nothing(world):
     answer = explain(start_with_a_queue(world, "Always", policy=policy(queue={"mode": "off"})), "second")
     assert stops(answer) and "caveat" not in answer
+
+
+@pytest.mark.parametrize("rival, others, is_offered", [("nlp", 1, True), ("vision-train", 1, False), ("nlp", 8, False)],
+                         ids=["other-tenant", "own-tenant", "no-free-gpu"])
+def test_at_its_ceiling_only_a_job_that_could_take_the_room_rules_out_a_stop(world, rival, others, is_offered):
+    documents = listed(shapes.tenant("vision", ["vision-train"], {GPU: {"ceiling": 8}}), shapes.tenant("nlp", ["nlp"]))
+    world.running("notebook", "cards-a", {GPU: 8}, restartPolicy="Always")
+    for node in ("cards-b", "cards-c"):
+        world.running(node, node, {GPU: others}, ns="nlp", restartPolicy="Always")
+    pods = [world.pod("first", {GPU: 8}, ns=rival, priority=1, preemptionPolicy="Never"), world.pod("second", {GPU: 1})]
+    daemon = world.start(documents=documents)
+    for pod in pods:
+        daemon.verdicts(pod)
+    eventually(lambda: explain(daemon, "second")["position"] == 2, "both pods are in the queue")
+    assert bool(stops(explain(daemon, "second"))) == is_offered
