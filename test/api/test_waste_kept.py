@@ -9,6 +9,7 @@ from harness import API
 from live import GPU, SHARED, eventually
 from schema import Schemas
 from test_cli import ctl
+from test_dra_devices import user
 from test_telemetry import get, on, policy
 from town import listed, member
 
@@ -19,7 +20,8 @@ FAST = ["--dcgm-interval=100ms"]
 FACTOR = 1000
 SCALED = f"units: {{modelFactors: {{{H100}: {FACTOR}, {A100}: {FACTOR}, Clock: {FACTOR}}}}}"
 # Its node has a free GPU and no free CPU, so its row of fragmented hours is the time that was surveyed.
-CLOCK = [shapes.cards("clock", 1, "Clock"), on("clock", "busy", "cpu", 64, ns="other")]
+CLOCK = [shapes.cards("clock", 1, "Clock") | {"spec": {"taints": [{"key": "clock", "effect": "NoSchedule"}]}},
+         on("clock", "busy", "cpu", 64, ns="other")]
 
 
 def keeps(name, gpus, unit=f"{GPU}/H100", lendable=0):
@@ -53,6 +55,7 @@ def gpus_by_row(make_daemon):
 
 EIGHT = [shapes.cards("h100")]
 BOTH = [*EIGHT, shapes.cards("a100", product=A100)]
+DRA = [shapes.device_class(), shapes.node("d", {}, {}), shapes.resource_slice("d", [shapes.device(i) for i in range(8)])]
 GATE = {"schedulingGates": [{"name": "shikiri.dev/quota"}]}
 GROUP = [member(f"member-{i}", 8, nodeSelector={shapes.N + "gpu.product": H100}) for i in range(8)]
 
@@ -76,9 +79,15 @@ CASES = {
     "a group that lacks members": ([*EIGHT, *GROUP[:3]], [keeps("x", 6)], {("pending", "waiter"): 3}),
     "a group that only waits for its turn": ([*EIGHT, pod("first", 4, priority=100), *(member(f"m{i}", 4) for i in range(4))], [keeps("x", 2)],
                                              {("pending", "waiter"): 8}),
-    "GPUs that the pod could not use": ([*BOTH, on("a100", "batch", "cpu", 64), shapes.pod("a", {GPU: 1, "cpu": 1})],
+    "GPUs that the pod could not use": ([*BOTH, on("a100", "batch", "cpu", 63), shapes.pod("a", {GPU: 1, "cpu": 2})],
                                         [keeps("x", 8), keeps("y", 8, f"{GPU}/A100")], {("kept", "x"): 1}),
     "behind the quota gate": ([*EIGHT, pod("a", 2, **GATE)], [keeps("x", 8)], {("kept", "x"): 2}),
+    "a gated group": ([*EIGHT, *(member(f"m{i}", 8, **GATE) for i in range(8))], [keeps("x", 4)], {("kept", "x"): 8}),
+    "a gated group that is too large": ([*EIGHT, *(member(f"m{i}", 16, **GATE) for i in range(16))], [keeps("x", 8)], {}),
+    "a gated group that lacks members": ([*EIGHT, *(member(f"m{i}", 8, **GATE) for i in range(4))], [keeps("x", 8)], {}),
+    "a shared claim": ([*DRA, shapes.claim("c"), *(user(f"p{i}", "c", ns="vision-train") for i in range(5))],
+                       [keeps("x", 8, "gpuEquivalents/H100")], {("kept", "x"): 1}),
+    "a second pod beside a small node": ([*EIGHT, shapes.cards("small", 4), pod("a", 8), pod("b", 8)], [keeps("x", 12)], {("kept", "x"): 8}),
     "behind another gate": ([*EIGHT, pod("a", schedulingGates=[{"name": "example.com/wait"}])], [keeps("x", 8)], {}),
     "nobody waits": (EIGHT, [keeps("x", 8)], {}),
     "the pod fits": ([*EIGHT, pod("a", 2)], [keeps("x", 6)], {("pending", "waiter"): 2}),
@@ -91,9 +100,9 @@ def test_kept_gpus_are_the_waste_of_their_keepers(gpus_by_row, cluster, keepers,
     assert gpus_by_row(cluster, [waits(), *keepers]) == expected
 
 
-def test_kept_gpus_count_before_those_of_a_pod_at_its_ceiling(gpus_by_row):
+def test_kept_gpus_count_before_those_of_many_pods_at_their_ceiling(gpus_by_row):
     capped = shapes.tenant("capped", ["capped"], {GPU: {"ceiling": 0}})
-    cluster = [*EIGHT, *(pod(f"c{i}", 8, ns="capped") for i in range(9)), pod("a", 2)]
+    cluster = [*EIGHT, *(pod(f"c{i}", 8, ns="capped") for i in range(2000)), pod("a", 2, **GATE)]
     assert gpus_by_row(cluster, [waits(), capped, keeps("x", 8)]) == {("kept", "x"): 2, ("pending", "capped"): 6}
 
 
