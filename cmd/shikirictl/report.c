@@ -126,8 +126,9 @@ void cli_report_warn(struct cli *cli, const struct shk_value *report)
 						     : "unknown model",
 			amount);
 	if (shk_value_bool(shk_value_get(report, "examplePrices"), false))
-		cli_say("warning: COST uses the built-in example prices; prices in the "
-			"policy's " SHK_PRICES_SETTING " apply from the moment that you set them");
+		cli_say(
+		    "warning: COST includes hours at the built-in example prices; prices in the "
+		    "policy's " SHK_PRICES_SETTING " apply from the moment that you set them");
 	for (size_t i = 0; i < shk_value_size(unrecorded); i++) {
 		const char *field = cli_scalar(cli, shk_value_at(unrecorded, i));
 

@@ -55,4 +55,4 @@ export const warningsAsText = (report, verb) => warningsOf(report, verb)
 /** @param {Report} report */
 export const examplePricesNote = ({ examplePrices }) =>
   examplePrices && h("p", {}, h("strong", {}, "Example prices:"),
-    ` the cost uses shikiri's built-in example prices. Set your own ${SET_PRICES}`);
+    ` the cost includes hours at the built-in example prices. Your own apply once they are ${SET_PRICES}`);

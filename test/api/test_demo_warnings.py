@@ -22,7 +22,7 @@ def test_the_demo_and_its_next_steps_warn_of_no_document(shell, tmp_path, flag):
     try:
         commands = re.findall(rf"^  (?:export|{CTL}) .*", hints.replace("\\\n", ""), re.M)
         printed = shell("\n".join(["set -e", "exec 2>&1", *commands])).stdout
-        assert printed and not re.findall(r"^warning: (?!COST uses the built-in example prices|the ledger began).*", story + printed, re.M)
+        assert printed and not re.findall(r"^warning: (?!COST includes hours at the built-in example prices|the ledger began).*", story + printed, re.M)
         if flag:
             admin = harness.Listener(re.search(r"admin API at (\S+)", story)[1])
             warnings = admin.get(harness.API + "/warnings").json()

@@ -116,19 +116,25 @@ def test_replicas_in_a_keepers_own_pool_keep_no_other_pool(gpus_by_row):
     assert gpus_by_row(cluster, [waits(), keeps("x", 8, SHARED), keeps("y", 8, SHARED)]) == {("kept", "x"): 0.25}
 
 
+@pytest.mark.parametrize("n, code", [(8, "GroupDoesNotFit"), (3, "GroupIncomplete")])
+def test_a_refused_group_is_not_said_to_fit(make_daemon, n, code):
+    daemon = make_daemon([*EIGHT, *GROUP[:n]], listed(waits({GPU: {"ceiling": 4}})), args=FAST)
+    assert eventually(lambda: [item["subject"] for item in get(daemon, "/waste")["items"] if item["kind"] == "pending"], "a row") == [code]
+
+
 def kept(daemon, **headers):
     return [item for item in get(daemon, "/waste", **headers)["items"] if item["kind"] == "kept"]
 
 
 @pytest.mark.parametrize("cluster, unit, flags, words", [
     ([*EIGHT, pod("a")], GPU, [], "lent GPUs return only when their borrowers end"),
-    ([shapes.time_sliced("n"), shapes.pod("a", {SHARED: 1})], SHARED, [], "a lent shared pool may not come back")])
+    ([shapes.time_sliced("n"), shapes.pod("a", {SHARED: 1})], SHARED, [], "A lent shared pool may not come back")])
 def test_the_advice_names_lendable_and_its_price(make_daemon, cluster, unit, flags, words):
     daemon = make_daemon(cluster, listed(waits(), keeps("x", 8, unit)), args=[*FAST, *flags])
     item, = eventually(lambda: kept(daemon), "a row")
-    assert "raise lendable" in item["action"] and words in item["action"] and not any(map(str.isdigit, item["action"]))
+    assert "Raise lendable" in item["action"] and words in item["action"] and not any(map(str.isdigit, item["action"]))
     assert (item["tenant"], item["namespace"], item["subject"]) == ("x", "", unit)
-    assert f"{unit}: {item['model']}" in ctl("waste", server=daemon.admin.url).out
+    assert (f"{unit}: {item['model']}" in ctl("waste", server=daemon.admin.url).out) == (unit == GPU)
     schemas = Schemas(daemon.admin.get("/openapi.json").json())
     assert not schemas.faults({"$ref": "#/components/schemas/Waste"}, get(daemon, "/waste"))
 

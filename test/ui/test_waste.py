@@ -84,9 +84,9 @@ def unpriced(tmp_path_factory):
 def test_kept_gpus_stand_under_their_keeper(window, unpriced):
     page = window(unpriced, "waste")
     (kind, tenant, subject, _, _, action), = sight.table(page, "Waste items")
-    assert (kind, tenant) == ("Kept", "keeper") and subject.startswith(f"{GPU}: free H100") and "raise lendable" in action
-    (tenant, *others, hours), = sight.table(page, "Waste by tenant")
-    assert (tenant, set(others)) == ("keeper", {"–"})
+    assert (kind, tenant) == ("Kept", "keeper") and subject.endswith(f"kept as {GPU}") and "Raise lendable" in action
+    (tenant, hours), = sight.table(page, "Waste by tenant")
+    assert tenant == "keeper"
     expect(page.locator(".figure b").last).to_have_text(f"{hours} GPU hours")
     assert violations(page) == []
 
