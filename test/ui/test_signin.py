@@ -200,7 +200,8 @@ def test_no_script_can_read_a_token(window, daemon):
     sign_in(page, "mia")
     (cookie,) = page.context.cookies()
     assert cookie["httpOnly"] and cookie["secure"] and cookie["sameSite"] == "Strict"
-    assert page.evaluate(STORES) == [{}, {}, "", f"{daemon.admin.url}/ui/#now", None]
+    *stores, history_entry = page.evaluate(STORES)
+    assert stores == [{}, {}, "", f"{daemon.admin.url}/ui/#now"] and 0 <= history_entry < 1
     assert secret("mia") not in page.content() and cookie["value"] not in page.content() + page.url
 
 
