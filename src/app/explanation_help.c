@@ -106,7 +106,7 @@ const struct shk_plight *inquiry_plight_after_turns(struct inquiry *q)
 	plight.awaited_pod = shk_plight_awaited_pod(&plight, q->arena);
 	if (!q->is_in_list) {
 		plight.reclaim = inquiry_reclaim(q)->result;
-		plight.has_jobs_ahead = inquiry_has_jobs_ahead(q);
+		plight.has_jobs_ahead = inquiry_has_jobs_ahead(q, &plight);
 	}
 	q->after_turns = plight;
 	return &q->after_turns;

@@ -417,14 +417,12 @@ static bool has_pods_ahead(const struct inquiry *q)
 }
 
 /* Only its own tenant's jobs can take the quota that a stopped pod leaves. */
-static bool lacks_only_own_quota(const struct inquiry *q)
+static bool lacks_only_own_quota(const struct inquiry *q, const struct shk_plight *after_turns)
 {
 	const uint64_t ceilings =
 	    UINT64_C(1) << SHK_REASON_QUOTA_CEILING | UINT64_C(1) << SHK_REASON_SUBTENANT_CEILING;
 	const struct shk_entry *entry = q->member->entry;
-	const struct shk_view *view = inquiry_view_after_turns(q);
-	struct shk_question question =
-	    inquiry_question(q, shk_candidates_in(view, q->candidates, q->n, q->arena), q->n);
+	struct shk_question question = inquiry_question(q, after_turns->candidates, q->n);
 	struct shk_decision decision;
 
 	for (uint32_t i = 0; i + 1 < entry->position; i++) {
@@ -432,7 +430,7 @@ static bool lacks_only_own_quota(const struct inquiry *q)
 			return false;
 	}
 	question.all_reasons = true;
-	shk_decide(view, &q->moment, &question, q->arena, &decision);
+	shk_decide(after_turns->view, &q->moment, &question, q->arena, &decision);
 	for (size_t i = 0; i < decision.n; i++) {
 		if (decision.verdicts[i].reasons && !(decision.verdicts[i].reasons & ~ceilings))
 			return true;
@@ -441,13 +439,13 @@ static bool lacks_only_own_quota(const struct inquiry *q)
 }
 
 /* Far back in a long queue, the jobs are not counted. */
-bool inquiry_has_jobs_ahead(const struct inquiry *q)
+bool inquiry_has_jobs_ahead(const struct inquiry *q, const struct shk_plight *after_turns)
 {
 	uint32_t n = 0;
 
 	return has_pods_ahead(q) &&
 	       (!shk_jobs_ahead_count(q->jobs_ahead, q->member->entry, &n) || n > 0) &&
-	       !lacks_only_own_quota(q);
+	       !lacks_only_own_quota(q, after_turns);
 }
 
 /* A pod that wants other GPUs can take the quota, and the pod's own workload is no job ahead. */
